@@ -49,8 +49,10 @@ export class DefectCheck {
     const { name } = fresh;
     if (fresh.isNew && serves(fresh) && old !== undefined && serves(old) && !this.#found.has(name)) {
       const proxies = { old: readAdminOf(this.#ports, old.name), fresh: readAdminOf(this.#ports, name) };
-      const own = readAdminOf(this.#ports, proxyName);
-      this.#found.set(name, await findInPlaceDefect({ ...proxies, isRescue: this.#isRescue }, own));
+      const own = old.name === proxyName ? proxies.old : readAdminOf(this.#ports, proxyName);
+      // A rescue must not wait for an old proxy that hangs.
+      const options = { isRescue: this.#isRescue, isStrict: this.#isRescue !== true };
+      this.#found.set(name, await findInPlaceDefect({ ...proxies, ...options }, own));
     }
     return this.#found.get(name);
   }

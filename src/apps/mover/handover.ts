@@ -31,6 +31,7 @@ export class Handover {
   readonly #changes: PodChanges;
   readonly #watch: PodWatch;
   readonly #began = new Map<string, number>();
+  readonly #failedSteps = new Set<string>();
   #trialMs: number | undefined;
   #wasClosed = false;
   #hasReachedRestart = false;
@@ -132,9 +133,20 @@ export class Handover {
       return await pause(this.#context);
     }
     await this.#claim.confirm(pod);
-    await this.#changes.act(step, pod);
-    this.#began.set(stepKey(step), this.#context.nowMs());
-    return undefined;
+    return await this.#act(step, pod);
+  }
+
+  async #act(step: Step, pod: Pod): Promise<undefined> {
+    const key = stepKey(step);
+    try {
+      await this.#changes.act(step, pod);
+      this.#began.set(key, this.#context.nowMs());
+    } catch (error) {
+      // The step may have had its effect, so its time counts from now. Only once, or a step that always fails would never time out.
+      if (!this.#failedSteps.has(key)) this.#began.set('call', this.#context.nowMs());
+      this.#failedSteps.add(key);
+      throw error;
+    }
   }
 }
 

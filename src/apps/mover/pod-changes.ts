@@ -81,8 +81,9 @@ export class PodChanges {
     this.#earlier ??= recordedMetadata(pod, this.#claim.id);
     await this.#claim.patch(movedMetadata(pod, this.#move.destination, this.#claim.id, this.#move.isRescue));
     const bridge = bridgeFor(pod, this.#move.injected);
-    await this.#pod.patch({ spec: { ephemeralContainers: [bridge] } }, '/ephemeralcontainers');
+    // The bridge may start although the request fails.
     this.#started = bridge.name;
+    await this.#pod.patch({ spec: { ephemeralContainers: [bridge] } }, '/ephemeralcontainers');
   }
 
   /** Nothing serves the pod, so this waits for no other pod of its Services. */

@@ -4,6 +4,7 @@ import { selectingOf } from '../../core/admission/injectors/index.ts';
 import { type Hold } from '../../core/rollout/hold/index.ts';
 import { movedMetadata, type Pod, proxyOf } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import { TransientError } from '../../core/std/errors.ts';
 import type { Selecting } from '../../core/workload/index.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
@@ -388,6 +389,18 @@ for (const [what, status, heapMib, expected, wasmMachines = 0] of [
       return Promise.resolve({ status, body: JSON.stringify({ total_physical_bytes: `${heapMib * 2 ** 20}` }) });
     };
     assert.match(JSON.stringify(await prepare(pod, 'b-2', { isBack: false, podHttp })), expected);
+  });
+
+for (const [isUrgent, expected] of [
+  [false, /"refused".*did not answer/],
+  [true, /"moves"/],
+] as const)
+  test(`a request for the memory of a ready proxy is lost${isUrgent ? ' in a rollback' : ''}`, async () => {
+    const statuses = [{ name: 'istio-proxy', ready: true }];
+    const spec = { ...old.spec, resources: { limits: { memory: '512Mi' } } };
+    const pod = { ...old, spec, status: { ...old.status, initContainerStatuses: statuses } };
+    const podHttp = () => Promise.reject(new TransientError('connection reset'));
+    assert.match(JSON.stringify(await prepare(pod, 'b-2', { isBack: false, isUrgent, podHttp })), expected);
   });
 
 for (const [listener, isUrgent, expected] of [

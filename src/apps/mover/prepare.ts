@@ -33,14 +33,14 @@ import {
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
-import { askProxySize, askQuicObstacle } from './ask-proxy.ts';
+import { askerOf, askProxySize, askQuicObstacle, UnansweredError } from './ask-proxy.ts';
 import { readCaObstacle } from './certificate-authority.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-context.ts';
 import { readWarnings } from './move-warnings.ts';
 import { ignoreRefusal, isTag, newPod, overridden, withNewerImage, withoutProxy } from './new-pod.ts';
 import { PodClient } from './pod-client.ts';
-import { held, retired, withWayOut } from './refusals.ts';
+import { held, retired, unanswered, withWayOut } from './refusals.ts';
 import { readRollOutRefusal } from './restart-obstacles.ts';
 import { tryPatches } from './try-patches.ts';
 import { hasRevision, uninjectedRefusal } from './uninjected.ts';
@@ -98,6 +98,7 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
   try {
     return await tryOut(cluster, pod, { ...wanted, revision });
   } catch (error) {
+    if (error instanceof UnansweredError) return refused(unanswered(error.message));
     if (!(error instanceof UsageError)) throw error;
     return refused(withWayOut(error.message));
   }
@@ -137,14 +138,14 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const lost = lostObjects(pod, destination, { namespace, selecting });
   const own = stoppingSelectors(wanted);
   const stopping = own === selecting ? lost : lostObjects(pod, destination, { namespace, selecting: own });
-  const client = new PodClient({ cluster, podHttp }, move);
-  const use = wanted.metrics.get(name) ?? (await askProxySize(client, pod));
+  const ask = askerOf(new PodClient({ cluster, podHttp }, move), pod, move.isRescue === true);
+  const use = wanted.metrics.get(name) ?? (await askProxySize(ask, pod));
   const refusal =
     bridgeRefusal(pod, use, revision) ??
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
   const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);
-  const quicObstacle = move.isRescue === true ? undefined : await askQuicObstacle(client, pod);
+  const quicObstacle = move.isRescue === true ? undefined : await askQuicObstacle(ask, pod);
   const because = incompatibility(pod, injected) ?? caObstacle ?? quicObstacle;
   if (because !== undefined) return refused({ because, hint: 'restart the pod instead' });
   const ofCluster = (await readRollOutRefusal(cluster, pod, move)) ?? (await tryPatches(cluster, pod, move));

@@ -3,6 +3,7 @@ import {
   bridgePorts,
   envoyQuery,
   hasKubeletSeen,
+  isDrained,
   isRestartPending,
   type Pod,
   proxyListOf,
@@ -12,7 +13,7 @@ import {
   readEnvoy,
   retireRequests,
 } from '../../core/sidecar/handover/index.ts';
-import { TransientError } from '../../core/std/errors.ts';
+import { isUnanswered, TransientError } from '../../core/std/errors.ts';
 import type { PodClient } from './pod-client.ts';
 import { outerHookMs } from './proven-proxies.ts';
 
@@ -36,10 +37,7 @@ export async function restartProxy(
   { image, metadata }: { readonly image: string | undefined; readonly metadata: object },
 ): Promise<void> {
   const list = proxyListOf(pod) ?? 'containers';
-  // Without this request, which old agents do not know, the agent drains again for 5 s before it ends.
-  // A starting proxy must not get it: its startup probe would never pass, and the kubelet would then ignore the new image.
-  if (!isRestartPending(pod) && (await isClosed(client)))
-    await client.request('POST', statusPort, '/drain').catch(() => undefined);
+  if (!isRestartPending(pod)) await skipAgentDrain(client, pod);
   const isSame = proxyOf(pod)?.image === image;
   const digest = isSame && !restartsAlways(pod) ? proxyStatusOf(pod)?.imageID : undefined;
   const isUsable = digest?.includes('/') === true && digest.includes('@sha256:');
@@ -48,6 +46,20 @@ export async function restartProxy(
   const isInHook = isRestartPending(pod) && outerHookMs(pod) > 0;
   // Without a new image, the kubelet restarts the container only if it ends.
   if (isSame && restartsAlways(pod) && !isInHook) await quit(client);
+}
+
+/**
+ * Without this request, which old agents do not know, the agent drains again before it ends. Meanwhile it answers no probes of the application.
+ * A starting proxy must not get it: its startup probe would never pass, and the kubelet would then ignore the new image.
+ * @throws TransientError if a running proxy that the move has closed does not answer
+ */
+async function skipAgentDrain(client: Pick<PodClient, 'request'>, pod: Pod): Promise<void> {
+  try {
+    const { isOpen } = readEnvoy(await client.request('GET', adminPort, envoyQuery));
+    if (!isOpen) await client.request('POST', statusPort, '/drain');
+  } catch (error) {
+    if (isUnanswered(error) && isDrained(pod) && proxyStatusOf(pod)?.state?.running !== undefined) throw error;
+  }
 }
 
 /** An agent can end before it answers, and a second request would end its successor. If the request was lost, the step `end` repeats it. */

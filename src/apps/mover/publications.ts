@@ -27,6 +27,8 @@ export class Publications {
     string,
     { readonly services: readonly Service[]; readonly sinceMs: number; readMs?: number }
   >();
+  /** Services whose change has failed. It may still have had its effect, or another call may have changed them. */
+  readonly #unsure = new WeakSet<Service>();
 
   constructor(cluster: Cluster, namespace: string, nowMs: () => number) {
     this.#cluster = cluster;
@@ -42,13 +44,15 @@ export class Publications {
     this.#published.delete(pod);
   }
 
-  /** After an error, `restore` restores the Services that were changed before it. */
+  /** After an error, `restore` restores the Services that were changed. */
   async publish(pod: string, services: readonly Service[]): Promise<void> {
     const changed: Service[] = [];
     this.#published.set(pod, { services: changed, sinceMs: this.#nowMs() });
     for (const service of services) {
-      await this.#change(service, publishingPatch(service, pod, this.#nowMs()));
       changed.push(service);
+      this.#unsure.add(service);
+      await this.#change(service, publishingPatch(service, pod, this.#nowMs()));
+      this.#unsure.delete(service);
     }
   }
 
@@ -82,8 +86,15 @@ export class Publications {
   }
 
   async restore(pod: string): Promise<void> {
-    for (const service of this.#published.get(pod)?.services ?? []) await this.#change(service, restoringPatch);
+    for (const service of this.#published.get(pod)?.services ?? [])
+      if (await this.#isChangedFor(service, pod)) await this.#change(service, restoringPatch);
     this.#published.delete(pod);
+  }
+
+  async #isChangedFor(service: Service, pod: string): Promise<boolean> {
+    if (!this.#unsure.has(service)) return true;
+    const all = await listAt(this.#cluster, this.#path('services'), leanService);
+    return all.some((each) => each.metadata.name === service.metadata.name && isPublishing(each, pod));
   }
 
   /** Restores Services that an interrupted call has left changed, for all pods or `only` one. Those of a moving pod wait for the end of its move. */

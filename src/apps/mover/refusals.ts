@@ -48,3 +48,10 @@ export function notServed(revision: string | undefined): Refusal {
   if (revision === undefined) return { because: 'a new pod would get no proxy', hint: 'name the revision with --to' };
   return { because: `no injector serves the revision ${revision}`, hint: '`fairway doctor` lists the injectors' };
 }
+
+export function unanswered(because: string): Refusal {
+  return {
+    because,
+    hint: 'try again; if `kubectl port-forward` does not work for this pod either, restart it instead',
+  };
+}

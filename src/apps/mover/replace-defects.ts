@@ -32,11 +32,14 @@ export class SuccessorCheck {
 
   /** The defect of the pod's proxy. Undefined if it has none, or does not answer. */
   async check(pod: PodName): Promise<string | undefined> {
-    this.#attempts.set(pod.name, (this.#attempts.get(pod.name) ?? 0) + 1);
+    const attempt = (this.#attempts.get(pod.name) ?? 0) + 1;
+    this.#attempts.set(pod.name, attempt);
     try {
       const { isRescue } = this.#old;
-      const defect = await findDefect({ old: this.#admin(this.#old), fresh: this.#admin(pod), isRescue });
-      this.#errors.delete(pod.name);
+      // The last attempt checks what it can without the old proxy, which may have crashed.
+      const isStrict = isRescue !== true && attempt < mostAttempts;
+      const defect = await findDefect({ old: this.#admin(this.#old), fresh: this.#admin(pod), isRescue, isStrict });
+      if (isStrict || isRescue === true) this.#errors.delete(pod.name);
       if (defect === undefined) this.#attempts.set(pod.name, mostAttempts);
       return defect;
     } catch (error) {

@@ -9,7 +9,7 @@ import {
 } from '../../core/admission/injectors/index.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import { type ClusterInventory, type InventoryWorkload, machinesOf } from '../../core/rollout/inventory/index.ts';
-import { withoutUndefined } from '../../core/std/json.ts';
+import { textAt, withoutUndefined } from '../../core/std/json.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
 import {
   dataplaneModeKey,
@@ -146,7 +146,10 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
     pods: countOf(status?.desiredNumberScheduled ?? spec?.replicas ?? spec?.parallelism ?? 1),
     outsideMesh,
     ...withoutUndefined({
-      owner: ownerLabel === undefined ? undefined : metadata.labels?.[ownerLabel] || podLabels[ownerLabel] || undefined,
+      owner:
+        ownerLabel === undefined
+          ? undefined
+          : textAt(metadata.labels ?? {}, ownerLabel) || textAt(podLabels, ownerLabel) || undefined,
       revision: revision || undefined,
       injected: outsideMesh ? undefined : injected,
       templateProxy: outsideMesh || injected === undefined || workload.mayKeepProxy ? facts.templateProxy : undefined,
@@ -182,5 +185,5 @@ function identityOf(workload: Workload): { readonly kind: string; readonly name:
 /** Labels that decide about injection, and the one that names the owner. */
 function usedLabels(labels: Labels, ownerLabel: string | undefined): ReadonlyMap<string, string> {
   const used = [...overridingKeys, dataplaneModeKey, ...(ownerLabel === undefined ? [] : [ownerLabel])];
-  return new Map(used.flatMap((key) => (labels[key] === undefined ? [] : [[key, labels[key]] as const])));
+  return new Map(used.flatMap((key) => (typeof labels[key] === 'string' ? [[key, labels[key]] as const] : [])));
 }

@@ -87,3 +87,9 @@ test('the next sidecar matters also in a namespace that has only the pods of an 
   const { stderr } = await capture(['status', '--label-commands', '--manifests', '-'], { cwd, stdin });
   assert.match(stderr, /whether Pod Security in kafka accepts the next sidecar/);
 });
+
+test('status works with an ownerLabel that objects inherit', async () => {
+  writeFileSync(join(cwd, 'fairway.yml'), 'ownerLabel: constructor\n');
+  const { code, stderr } = await run('status -o wide', pod('shop/a', 'Job/a', '1-25-2'));
+  assert.notEqual(code, 70, stderr);
+});

@@ -99,3 +99,8 @@ export function formatProblem(problem: Finding): string {
     ? escapeControls(head)
     : `${escapeControls(head)}\n  hint: ${escapeControls(problem.hint)}`;
 }
+
+/** Whether a request has failed without an answer. It may still have had its effect. */
+export function isUnanswered(error: unknown): error is TransientError {
+  return error instanceof TransientError && error.httpStatus === undefined;
+}

@@ -188,6 +188,7 @@ export class SimulatedPod {
       else this.#end(bridge.name, 0);
       return Promise.resolve({ status: 200, body: '' });
     }
+    if (path === '/drain') return Promise.resolve({ status: 200, body: '' });
     const envoy = this.#envoys.get(port);
     if (envoy === undefined) throw new TransientError('connection refused');
     if (path === '/drain_listeners') envoy.isOpen = false;

@@ -112,7 +112,10 @@ interface Placed extends Workload {
 
 function summary(workload: Placed, namespace: string, ownerLabel: string | undefined): InventoryWorkload {
   const { kind, name, replicas = 1, pod } = workload;
-  const owner = ownerLabel === undefined ? undefined : (workload.labels[ownerLabel] ?? pod?.labels[ownerLabel]);
+  const owner =
+    ownerLabel === undefined
+      ? undefined
+      : (textAt(workload.labels, ownerLabel) ?? textAt(pod?.labels ?? {}, ownerLabel));
   const revision = pod?.labels[revisionKey];
   const outsideMesh = membershipOf({ pod, namespace: { name: namespace } }).kind === 'out';
   // Manifests do not show whether an injector replaces the proxy of a workload in the mesh.

@@ -437,6 +437,21 @@ for (const [list, livenessProbe, isObstacle] of [
     assert.equal(restartObstacle({ ...old, spec }, 0)?.includes('liveness probe of db'), isObstacle || undefined);
   });
 
+for (const [imagePullPolicy, livenessProbe, isObstacle] of [
+  ['Always', {}, true],
+  ['Always', { exec: {} }, false],
+  ['IfNotPresent', {}, false],
+] as const)
+  test(`${imagePullPolicy} with the liveness probe ${JSON.stringify(livenessProbe)} ${isObstacle ? 'prevents' : 'allows'} a restart`, () => {
+    const spec = {
+      containers: [
+        { name: 'app', livenessProbe },
+        { name: 'istio-proxy', imagePullPolicy },
+      ],
+    };
+    assert.equal(restartObstacle({ ...old, spec }, 0)?.includes('other pulls'), isObstacle || undefined);
+  });
+
 test('the classic sidecar of a Job restarts only with another image', () => {
   const [, proxy] = old.spec.initContainers ?? [];
   assert.ok(proxy);

@@ -79,6 +79,7 @@ export interface Container {
     readonly requests?: Readonly<Record<string, string>>;
   };
   readonly restartPolicy?: string;
+  readonly imagePullPolicy?: string;
   readonly securityContext?: object;
   readonly startupProbe?: { readonly periodSeconds?: number };
   readonly readinessProbe?: Readonly<

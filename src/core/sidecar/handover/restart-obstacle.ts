@@ -42,6 +42,9 @@ export function lastingObstacle(pod: Pod, image: string | undefined): string | u
     return `the pod has restartPolicy ${restartPolicy}, so the kubelet restarts its proxy only with another image`;
   const strict = strictProbe(pod, restartSeconds);
   if (strict !== undefined) return strict;
+  const duringPull = proxyOf(pod)?.imagePullPolicy === 'Always' ? strictProbe(pod, pullSeconds) : undefined;
+  if (duringPull !== undefined)
+    return `with imagePullPolicy Always, the proxy's restart waits for other pulls of its node, and ${duringPull}`;
   // A gateway gets the variable from the mesh configuration too, but ignores it.
   if (isSwitchedOn(pod, isGateway(pod) ? 'ISTIO_META_ENABLE_DNS_SERVER' : 'ISTIO_META_DNS_CAPTURE'))
     return 'the proxy answers the DNS queries of the application, which would fail during its restart';
@@ -63,6 +66,9 @@ function isSwitchedOn(pod: Pod, variable: string): boolean {
 
 /** How long a proxy usually does not answer probes during its restart. */
 const restartSeconds = 5;
+
+/** The kubelet pulls one image at a time by default, and a large one takes minutes. */
+const pullSeconds = 300;
 
 /** The first of the failed probes can come at once. An `exec` probe runs in the container, and does not pass through the proxy. */
 function strictProbe({ spec }: Pod, seconds: number): string | undefined {
