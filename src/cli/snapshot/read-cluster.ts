@@ -8,8 +8,13 @@ import {
   type WorkloadFacts,
 } from '../../core/admission/injectors/index.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
-import { type ClusterInventory, type InventoryWorkload, machinesOf } from '../../core/rollout/inventory/index.ts';
-import { textAt, withoutUndefined } from '../../core/std/json.ts';
+import {
+  type ClusterInventory,
+  type InventoryWorkload,
+  machinesOf,
+  ownerIn,
+} from '../../core/rollout/inventory/index.ts';
+import { withoutUndefined } from '../../core/std/json.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
 import {
   dataplaneModeKey,
@@ -146,10 +151,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
     pods: countOf(status?.desiredNumberScheduled ?? spec?.replicas ?? spec?.parallelism ?? 1),
     outsideMesh,
     ...withoutUndefined({
-      owner:
-        ownerLabel === undefined
-          ? undefined
-          : textAt(metadata.labels ?? {}, ownerLabel) || textAt(podLabels, ownerLabel) || undefined,
+      owner: ownerIn([metadata.labels, podLabels], ownerLabel),
       revision: revision || undefined,
       injected: outsideMesh ? undefined : injected,
       templateProxy: outsideMesh || injected === undefined || workload.mayKeepProxy ? facts.templateProxy : undefined,

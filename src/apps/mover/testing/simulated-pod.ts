@@ -186,9 +186,8 @@ export class SimulatedPod {
       const bridge = this.#object.spec.ephemeralContainers?.findLast((each) => bridgePorts(each).status === port);
       if (bridge === undefined) this.#restartOwn();
       else this.#end(bridge.name, 0);
-      return Promise.resolve({ status: 200, body: '' });
     }
-    if (path === '/drain') return Promise.resolve({ status: 200, body: '' });
+    if (path === '/quitquitquit' || path === '/drain') return Promise.resolve({ status: 200, body: '' });
     const envoy = this.#envoys.get(port);
     if (envoy === undefined) throw new TransientError('connection refused');
     if (path === '/drain_listeners') envoy.isOpen = false;

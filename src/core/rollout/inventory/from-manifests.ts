@@ -14,7 +14,7 @@ import {
 import { type ManifestFacts, type Workload, workloadKey } from '../../workload/manifests/index.ts';
 import { type Unreached, unreachedBecause } from '../reach/index.ts';
 import { runningProxies, topWorkloads } from './controllers.ts';
-import { type Inventory, type InventoryWorkload } from './inventory.ts';
+import { type Inventory, type InventoryWorkload, ownerIn } from './inventory.ts';
 import { joinInventories } from './join-inventories.ts';
 
 export interface ManifestOptions {
@@ -112,10 +112,7 @@ interface Placed extends Workload {
 
 function summary(workload: Placed, namespace: string, ownerLabel: string | undefined): InventoryWorkload {
   const { kind, name, replicas = 1, pod } = workload;
-  const owner =
-    ownerLabel === undefined
-      ? undefined
-      : (textAt(workload.labels, ownerLabel) ?? textAt(pod?.labels ?? {}, ownerLabel));
+  const owner = ownerIn([workload.labels, pod?.labels], ownerLabel);
   const revision = pod?.labels[revisionKey];
   const outsideMesh = membershipOf({ pod, namespace: { name: namespace } }).kind === 'out';
   // Manifests do not show whether an injector replaces the proxy of a workload in the mesh.

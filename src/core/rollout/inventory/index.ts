@@ -11,6 +11,7 @@ export {
   isInstalled,
   labelledRevision,
   lostObjectKeys,
+  ownerIn,
   resolveTag,
   servedLabels,
   withOwners,

@@ -1,6 +1,7 @@
 // The inventory: namespaces and workloads, from manifests, a snapshot of a cluster, or a list of namespaces.
 
-import { type KindDependence, type Rejection, requestedByNamespace } from '../../workload/index.ts';
+import { textAt } from '../../std/json.ts';
+import { type KindDependence, type Labels, type Rejection, requestedByNamespace } from '../../workload/index.ts';
 import type { Unreached } from '../reach/index.ts';
 import type { Machines } from './machines.ts';
 import type { Namespace } from './namespaces.ts';
@@ -126,6 +127,14 @@ export interface Activity {
 /** The objects that lose the pods of a workload if these get this revision or tag as their label. */
 export function lostObjectKeys({ lostWith }: InventoryWorkload, label: string | undefined): readonly string[] {
   return lostWith !== undefined && label !== undefined && Object.hasOwn(lostWith, label) ? (lostWith[label] ?? []) : [];
+}
+
+/** The first value of the label that is not empty. */
+export function ownerIn(
+  labelSets: readonly (Labels | undefined)[],
+  ownerLabel: string | undefined,
+): string | undefined {
+  return ownerLabel === undefined ? undefined : labelSets.map((each = {}) => textAt(each, ownerLabel)).find(Boolean);
 }
 
 /** Sets the owner of workloads without one from the label of their namespace. */
