@@ -15,33 +15,44 @@ import { runsWasm } from '../shared/wasm-defects.ts';
 import { adminPortOf } from './observe.ts';
 import type { PodClient } from './pod-client.ts';
 
-/** The body of a path of Envoy's admin port. */
-type Ask = (path: string) => Promise<string>;
+const mostAttempts = 3;
 
-/** A proxy that is ready has not answered, so the obstacles are not known. */
-export class UnansweredError extends Error {}
+export class ProxyQuestions {
+  readonly #client: PodClient;
+  readonly #pod: Pod;
+  /** Why a proxy that is ready and has no bridge did not answer. Its obstacles are then not known. */
+  unanswered: string | undefined;
 
-/** The function returns '' for a failed request. It throws UnansweredError instead if a working proxy is about to get its first bridge. */
-export function askerOf(client: PodClient, pod: Pod, isRescue: boolean): Ask {
-  const mustAnswer = !isRescue && proxyStatusOf(pod)?.ready === true && !hasRunningBridge(pod);
-  return (path) =>
-    client.request('GET', adminPortOf(proxyName), path).catch((error: unknown) => {
-      if (mustAnswer && isUnanswered(error)) throw new UnansweredError(`its proxy did not answer: ${error.message}`);
-      if (error instanceof UsageError || error instanceof TransientError) return '';
-      throw error;
-    });
-}
+  constructor(client: PodClient, pod: Pod) {
+    this.#client = client;
+    this.#pod = pod;
+  }
 
-/** Undefined if the pod has no memory limit. */
-export async function askProxySize(ask: Ask, pod: Pod): Promise<MemoryUse | undefined> {
-  if (!hasMemoryLimit(pod)) return undefined;
-  const size = readProxySize(await ask('/memory'));
-  return { ...size, runsWasm: await runsWasm(async (path, onLines) => onLines(await ask(path))) };
-}
+  /** Undefined if the pod has no memory limit. */
+  async readSize(): Promise<MemoryUse | undefined> {
+    if (!hasMemoryLimit(this.#pod)) return undefined;
+    const size = readProxySize(await this.#ask('/memory'));
+    return { ...size, runsWasm: await runsWasm(async (path, onLines) => onLines(await this.#ask(path))) };
+  }
 
-/** A closed Envoy keeps its UDP sockets, and rejects new connections on them. A move that has begun is finished. */
-export async function askQuicObstacle(ask: Ask, pod: Pod): Promise<string | undefined> {
-  if (!isGateway(pod) || hasRunningBridge(pod) || isDrained(pod)) return undefined;
-  const hasQuic = /^udp_/m.test(await ask('/listeners'));
-  return hasQuic ? 'it serves HTTP/3, and would accept no such connections while its old proxy drains' : undefined;
+  /** A closed Envoy keeps its UDP sockets, and rejects new connections on them. A move that has begun is finished. */
+  async readQuicObstacle(): Promise<string | undefined> {
+    if (!isGateway(this.#pod) || hasRunningBridge(this.#pod) || isDrained(this.#pod)) return undefined;
+    const hasQuic = /^udp_/m.test(await this.#ask('/listeners'));
+    return hasQuic ? 'it serves HTTP/3, and would accept no such connections while its old proxy drains' : undefined;
+  }
+
+  /** Returns '' if the request fails. */
+  async #ask(path: string, attempt = 1): Promise<string> {
+    if (this.unanswered !== undefined) return '';
+    try {
+      return await this.#client.request('GET', adminPortOf(proxyName), path);
+    } catch (error) {
+      if (!(error instanceof UsageError || error instanceof TransientError)) throw error;
+      if (!isUnanswered(error) || proxyStatusOf(this.#pod)?.ready !== true || hasRunningBridge(this.#pod)) return '';
+      if (attempt < mostAttempts) return await this.#ask(path, attempt + 1);
+      this.unanswered = error.message;
+      return '';
+    }
+  }
 }

@@ -1,6 +1,6 @@
 // Checks once for each new proxy of a pod that it can replace the one that serves.
 import { type ProxyFacts, proxyName } from '../../core/sidecar/handover/index.ts';
-import { TransientError } from '../../core/std/errors.ts';
+import { isUnanswered, TransientError } from '../../core/std/errors.ts';
 import type { Labels } from '../../core/workload/index.ts';
 import { findInPlaceDefect, findMissingTunnel, type ReadAdmin } from '../shared/proxy-defects.ts';
 import type { PodMove } from './move-context.ts';
@@ -8,10 +8,14 @@ import { adminPortOf, type PodPorts } from './observe.ts';
 
 const tunnelKey = 'networking.istio.io/tunnel';
 
+/** The last comparison has a result although the old proxy does not answer. */
+const mostAttempts = 3;
+
 export class DefectCheck {
   readonly #ports: PodPorts;
   readonly #isRescue: boolean | undefined;
   readonly #found = new Map<string, string | undefined>();
+  readonly #attempts = new Map<string, number>();
 
   constructor(ports: PodPorts, { isRescue }: Pick<PodMove, 'isRescue'>) {
     this.#isRescue = isRescue;
@@ -47,15 +51,34 @@ export class DefectCheck {
 
   async #find(fresh: ProxyFacts, old: ProxyFacts | undefined): Promise<string | undefined> {
     const { name } = fresh;
-    if (fresh.isNew && serves(fresh) && old !== undefined && serves(old) && !this.#found.has(name)) {
-      const proxies = { old: readAdminOf(this.#ports, old.name), fresh: readAdminOf(this.#ports, name) };
-      const own = old.name === proxyName ? proxies.old : readAdminOf(this.#ports, proxyName);
-      // A rescue must not wait for an old proxy that hangs.
-      const options = { isRescue: this.#isRescue, isStrict: this.#isRescue !== true };
-      this.#found.set(name, await findInPlaceDefect({ ...proxies, ...options }, own));
-    }
+    if (fresh.isNew && serves(fresh) && old !== undefined && serves(old) && !this.#found.has(name))
+      this.#found.set(name, await this.#compare(name, old.name));
     return this.#found.get(name);
   }
+
+  /** A rescue does not wait for an old proxy that hangs. @throws TransientError if the comparison has to be repeated */
+  async #compare(name: string, oldName: string): Promise<string | undefined> {
+    const errors: TransientError[] = [];
+    const old = recordUnanswered(readAdminOf(this.#ports, oldName), errors);
+    const proxies = { old, fresh: readAdminOf(this.#ports, name), isRescue: this.#isRescue };
+    const defect = await findInPlaceDefect(proxies, oldName === proxyName ? old : readAdminOf(this.#ports, proxyName));
+    const [error] = errors;
+    if (defect !== undefined || error === undefined || this.#isRescue === true) return defect;
+    const attempts = (this.#attempts.get(name) ?? 0) + 1;
+    this.#attempts.set(name, attempts);
+    if (attempts < mostAttempts) throw error;
+    // The restarted proxy has the configuration of the bridge, which was checked.
+    return name === proxyName ? undefined : `the new proxy could not be compared with the old one: ${error.message}`;
+  }
+}
+
+/** A comparison treats a failed request to the old proxy as an empty answer, so it is complete only without such errors. */
+export function recordUnanswered(read: ReadAdmin, errors: TransientError[]): ReadAdmin {
+  return (path, onLines) =>
+    read(path, onLines).catch((error: unknown) => {
+      if (isUnanswered(error)) errors.push(error);
+      throw error;
+    });
 }
 
 /** An Envoy without extensions answers with 404. */

@@ -31,7 +31,8 @@ export class Handover {
   readonly #changes: PodChanges;
   readonly #watch: PodWatch;
   readonly #began = new Map<string, number>();
-  readonly #failedSteps = new Set<string>();
+  /** The last step if it has failed, with the pod before it. */
+  #failed: { readonly step: Step; readonly pod: Pod } | undefined;
   #trialMs: number | undefined;
   #wasClosed = false;
   #hasReachedRestart = false;
@@ -70,6 +71,7 @@ export class Handover {
     const { proven, nowMs } = this.#context;
     const facts = await this.#watch.observe(pod, { started: this.#changes.started, began: this.#began });
     const { own } = facts;
+    this.#recordFailed(pod, [own, ...facts.bridges]);
     this.#forgetClosing(own.isOpen);
     if (!this.#hasReachedRestart && own.isPending === true) this.#began.set('earlier-restart', nowMs());
     const clock = { began: this.#began, policy: this.#policyFor(pod), nowMs: nowMs() };
@@ -95,6 +97,18 @@ export class Handover {
     const step = publicationStep(pod, { restart, isNew, hasSettled: readyMs >= settleMs });
     if (step === 'restore') await this.#context.gate.leave(this.#move.name);
     if (step === 'renew') await this.#context.gate.keep(this.#move.name);
+  }
+
+  /** A step counts as done if only its answer was lost. Otherwise its time would count from the start of the call. */
+  #recordFailed({ spec }: Pod, proxies: readonly ProxyFacts[]): void {
+    if (this.#failed === undefined) return;
+    const { step, pod } = this.#failed;
+    const isDone =
+      'proxy' in step
+        ? step.kind === 'close' && proxies.some(({ name, isOpen }) => name === step.proxy && !isOpen)
+        : JSON.stringify(spec) !== JSON.stringify(pod.spec);
+    if (isDone) this.#began.set(stepKey(step), this.#context.nowMs());
+    this.#failed = undefined;
   }
 
   /** If the closed proxy crashes, the kubelet starts an open one, which has to be closed and drained too. */
@@ -133,20 +147,11 @@ export class Handover {
       return await pause(this.#context);
     }
     await this.#claim.confirm(pod);
-    return await this.#act(step, pod);
-  }
-
-  async #act(step: Step, pod: Pod): Promise<undefined> {
-    const key = stepKey(step);
-    try {
-      await this.#changes.act(step, pod);
-      this.#began.set(key, this.#context.nowMs());
-    } catch (error) {
-      // The step may have had its effect, so its time counts from now. Only once, or a step that always fails would never time out.
-      if (!this.#failedSteps.has(key)) this.#began.set('call', this.#context.nowMs());
-      this.#failedSteps.add(key);
-      throw error;
-    }
+    this.#failed = { step, pod };
+    await this.#changes.act(step, pod);
+    this.#failed = undefined;
+    this.#began.set(stepKey(step), this.#context.nowMs());
+    return undefined;
   }
 }
 

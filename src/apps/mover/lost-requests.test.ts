@@ -8,6 +8,8 @@ import { movePod } from './move-pod.ts';
 import { SuccessorCheck } from './replace-defects.ts';
 import { SimulatedPod } from './testing/simulated-pod.ts';
 
+const lose = () => Promise.reject(new TransientError('connection reset'));
+
 /** Loses the first request that matches, or only its answer. */
 function losing(what: 'request' | 'answer', pattern: RegExp, podHttp: PodHttp): PodHttp {
   let hasLost = false;
@@ -39,17 +41,6 @@ test('a bridge gets its time for connections although the answer to its closing 
   const policy = { ...context.policy, connectionsMs: 10_000 };
   await movePod({ ...context, podHttp, policy }, pod.move, (step) => times.set(stepKey(step), context.nowMs()));
   assert.ok(Number(times.get('end fairway-proxy-1')) - Number(times.get('close fairway-proxy-1')) >= 10_000);
-});
-
-test('a failed move ends its bridge although the answer to its start is lost', async () => {
-  const pod = new SimulatedPod({ isRejected: true });
-  const context = pod.context();
-  const send: Cluster['send'] = async (request) => {
-    const answer = await context.cluster.send(request);
-    return request.path.endsWith('/ephemeralcontainers') ? { status: 504, body: {} } : answer;
-  };
-  const { kind } = await movePod({ ...context, cluster: { ...context.cluster, send } }, pod.move, () => {});
-  assert.deepEqual([kind, pod.open, pod.bridges], ['failed', [15000], 1]);
 });
 
 /** Both proxies name the route 8080, but only the old one has it. */
@@ -101,3 +92,35 @@ test('a successor counts as unchecked if the old proxy never answers', async () 
   while (check.next([{ metadata: fresh, spec: { containers: [] } }]) !== undefined) await check.check(fresh);
   assert.equal(check.uncheckedBecause(), 'refused');
 });
+
+test('a proxy whose agent never answers restarts too', async () => {
+  const pod = new SimulatedPod();
+  const context = pod.context();
+  const podHttp: PodHttp = (request) => (request.port === 15020 ? lose() : context.podHttp(request));
+  assert.equal((await movePod({ ...context, podHttp }, pod.move, () => {})).kind, 'done');
+});
+
+test('the bridge ends if the old proxy never answers a request of the comparison', async () => {
+  const pod = new SimulatedPod();
+  const context = pod.context();
+  const podHttp: PodHttp = (request) =>
+    request.port === 15000 && request.path.includes('secrets') ? lose() : context.podHttp(request);
+  const outcome = await movePod({ ...context, podHttp }, pod.move, () => {});
+  assert.match(JSON.stringify([outcome, pod.open]), /failed.*could not be compared.*\[15000\]/);
+});
+
+for (const faults of [{}, { isOwnBroken: true }, { bridgeAddress: 'x:1' }, { isRejected: true }])
+  test(`a lost answer to any change of the pod does not change the result with ${JSON.stringify(faults)}`, async () => {
+    const resultOf = async (lost: number) => {
+      const pod = new SimulatedPod(faults);
+      const context = pod.context();
+      let changes = 0;
+      const send: Cluster['send'] = async (request) => {
+        const answer = await context.cluster.send(request);
+        return 'spec' in Object(request.body) && ++changes === lost ? { status: 504, body: {} } : answer;
+      };
+      const { kind } = await movePod({ ...context, cluster: { ...context.cluster, send } }, pod.move, () => {});
+      return [kind, pod.open, pod.bridges, pod.starts];
+    };
+    for (const lost of [1, 2, 3]) assert.deepEqual(await resultOf(lost), await resultOf(0), `change ${lost}`);
+  });

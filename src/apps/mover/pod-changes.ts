@@ -24,11 +24,15 @@ import { adminPortOf } from './observe.ts';
 import type { PodClient } from './pod-client.ts';
 import { endProxy, restartProxy, retire } from './proxy-requests.ts';
 
+/** A proxy that hangs has to restart too. */
+const mostAttempts = 3;
+
 export class PodChanges {
   readonly #pod: PodClient;
   readonly #claim: Claim;
   readonly #move: PodMove;
   readonly #nowMs: () => number;
+  #restarts = 0;
   #started: string | undefined;
   /** The pod's metadata and the image of its own proxy before this call changed them. */
   #before: { readonly metadata: Metadata; readonly image: string | undefined } | undefined;
@@ -60,6 +64,7 @@ export class PodChanges {
         return await restartProxy(this.#pod, pod, {
           image: this.#move.destination.image,
           metadata: this.#claim.guard(restartedMetadata(pod, this.#nowMs())),
+          mayRepeat: ++this.#restarts < mostAttempts,
         });
       case 'recover':
       case 'recover-again':

@@ -395,7 +395,7 @@ for (const [isUrgent, expected] of [
   [false, /"refused".*did not answer/],
   [true, /"moves"/],
 ] as const)
-  test(`a request for the memory of a ready proxy is lost${isUrgent ? ' in a rollback' : ''}`, async () => {
+  test(`a ready proxy does not answer requests for its memory${isUrgent ? ' in a rollback' : ''}`, async () => {
     const statuses = [{ name: 'istio-proxy', ready: true }];
     const spec = { ...old.spec, resources: { limits: { memory: '512Mi' } } };
     const pod = { ...old, spec, status: { ...old.status, initContainerStatuses: statuses } };

@@ -33,7 +33,7 @@ import {
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
-import { askerOf, askProxySize, askQuicObstacle, UnansweredError } from './ask-proxy.ts';
+import { ProxyQuestions } from './ask-proxy.ts';
 import { readCaObstacle } from './certificate-authority.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-context.ts';
@@ -98,7 +98,6 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
   try {
     return await tryOut(cluster, pod, { ...wanted, revision });
   } catch (error) {
-    if (error instanceof UnansweredError) return refused(unanswered(error.message));
     if (!(error instanceof UsageError)) throw error;
     return refused(withWayOut(error.message));
   }
@@ -138,16 +137,17 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const lost = lostObjects(pod, destination, { namespace, selecting });
   const own = stoppingSelectors(wanted);
   const stopping = own === selecting ? lost : lostObjects(pod, destination, { namespace, selecting: own });
-  const ask = askerOf(new PodClient({ cluster, podHttp }, move), pod, move.isRescue === true);
-  const use = wanted.metrics.get(name) ?? (await askProxySize(ask, pod));
+  const proxy = new ProxyQuestions(new PodClient({ cluster, podHttp }, move), pod);
+  const use = wanted.metrics.get(name) ?? (await proxy.readSize());
   const refusal =
     bridgeRefusal(pod, use, revision) ??
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
   const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);
-  const quicObstacle = move.isRescue === true ? undefined : await askQuicObstacle(ask, pod);
+  const quicObstacle = move.isRescue === true ? undefined : await proxy.readQuicObstacle();
   const because = incompatibility(pod, injected) ?? caObstacle ?? quicObstacle;
   if (because !== undefined) return refused({ because, hint: 'restart the pod instead' });
+  if (proxy.unanswered !== undefined && move.isRescue !== true) return refused(unanswered(proxy.unanswered));
   const ofCluster = (await readRollOutRefusal(cluster, pod, move)) ?? (await tryPatches(cluster, pod, move));
   if (ofCluster !== undefined) return refused(ofCluster);
   const warnings = [...lost, ...(await readWarnings(cluster, pod, move, wanted))];

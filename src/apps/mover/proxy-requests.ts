@@ -3,7 +3,6 @@ import {
   bridgePorts,
   envoyQuery,
   hasKubeletSeen,
-  isDrained,
   isRestartPending,
   type Pod,
   proxyListOf,
@@ -30,14 +29,21 @@ export async function retire(client: Pick<PodClient, 'request'>, step: 'close' |
     });
 }
 
+interface Restart {
+  readonly image: string | undefined;
+  readonly metadata: object;
+  /** A request that the proxy does not answer is an error, so that the caller repeats the step. */
+  readonly mayRepeat?: boolean;
+}
+
 /** Restarts the pod's own proxy with an image, and changes the pod's metadata together with it. */
 export async function restartProxy(
   client: Pick<PodClient, 'request' | 'patch'>,
   pod: Pod,
-  { image, metadata }: { readonly image: string | undefined; readonly metadata: object },
+  { image, metadata, mayRepeat = false }: Restart,
 ): Promise<void> {
   const list = proxyListOf(pod) ?? 'containers';
-  if (!isRestartPending(pod)) await skipAgentDrain(client, pod);
+  if (!isRestartPending(pod)) await skipAgentDrain(client, mayRepeat && proxyStatusOf(pod)?.ready === true);
   const isSame = proxyOf(pod)?.image === image;
   const digest = isSame && !restartsAlways(pod) ? proxyStatusOf(pod)?.imageID : undefined;
   const isUsable = digest?.includes('/') === true && digest.includes('@sha256:');
@@ -51,14 +57,13 @@ export async function restartProxy(
 /**
  * Without this request, which old agents do not know, the agent drains again before it ends. Meanwhile it answers no probes of the application.
  * A starting proxy must not get it: its startup probe would never pass, and the kubelet would then ignore the new image.
- * @throws TransientError if a running proxy that the move has closed does not answer
  */
-async function skipAgentDrain(client: Pick<PodClient, 'request'>, pod: Pod): Promise<void> {
+async function skipAgentDrain(client: Pick<PodClient, 'request'>, mustAnswer: boolean): Promise<void> {
   try {
     const { isOpen } = readEnvoy(await client.request('GET', adminPort, envoyQuery));
     if (!isOpen) await client.request('POST', statusPort, '/drain');
   } catch (error) {
-    if (isUnanswered(error) && isDrained(pod) && proxyStatusOf(pod)?.state?.running !== undefined) throw error;
+    if (mustAnswer && isUnanswered(error)) throw error;
   }
 }
 

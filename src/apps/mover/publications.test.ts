@@ -33,6 +33,7 @@ for (const [publisher, expected] of [
       Promise.resolve({ status: method === 'PATCH' && ++patches === 1 ? 504 : 200, body: { items } });
     const publications = new Publications({ send, follow: () => assert.fail() }, 'shop', () => 0);
     await assert.rejects(publications.publish('web-1', [service]));
+    assert.ok(publications.hasFailed('web-1'));
     await publications.restore('web-1');
-    assert.equal(patches, expected);
+    assert.deepEqual([patches, publications.hasFailed('web-1')], [expected, false]);
   });

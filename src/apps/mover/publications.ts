@@ -40,6 +40,11 @@ export class Publications {
     return this.#published.has(pod);
   }
 
+  /** Whether `publish` has failed, and `restore` has not succeeded since. */
+  hasFailed(pod: string): boolean {
+    return this.#published.get(pod)?.services.some((each) => this.#unsure.has(each)) === true;
+  }
+
   forget(pod: string): void {
     this.#published.delete(pod);
   }

@@ -49,9 +49,9 @@ export function notServed(revision: string | undefined): Refusal {
   return { because: `no injector serves the revision ${revision}`, hint: '`fairway doctor` lists the injectors' };
 }
 
-export function unanswered(because: string): Refusal {
+export function unanswered(reason: string): Refusal {
   return {
-    because,
+    because: `its proxy did not answer: ${reason}`,
     hint: 'try again; if `kubectl port-forward` does not work for this pod either, restart it instead',
   };
 }

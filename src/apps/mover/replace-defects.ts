@@ -3,7 +3,7 @@ import { type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { findDefect, type ReadAdmin } from '../shared/proxy-defects.ts';
 import type { Proxies } from '../shared/read-admin.ts';
-import { readAdminOf } from './defect-check.ts';
+import { readAdminOf, recordUnanswered } from './defect-check.ts';
 import { type Access, PodClient, type PodName } from './pod-client.ts';
 
 /** After these, a proxy that cannot be reached counts as good, because some clusters forbid port forwarding. */
@@ -32,14 +32,14 @@ export class SuccessorCheck {
 
   /** The defect of the pod's proxy. Undefined if it has none, or does not answer. */
   async check(pod: PodName): Promise<string | undefined> {
-    const attempt = (this.#attempts.get(pod.name) ?? 0) + 1;
-    this.#attempts.set(pod.name, attempt);
+    this.#attempts.set(pod.name, (this.#attempts.get(pod.name) ?? 0) + 1);
     try {
       const { isRescue } = this.#old;
-      // The last attempt checks what it can without the old proxy, which may have crashed.
-      const isStrict = isRescue !== true && attempt < mostAttempts;
-      const defect = await findDefect({ old: this.#admin(this.#old), fresh: this.#admin(pod), isRescue, isStrict });
-      if (isStrict || isRescue === true) this.#errors.delete(pod.name);
+      const errors: TransientError[] = [];
+      const old = recordUnanswered(this.#admin(this.#old), errors);
+      const defect = await findDefect({ old, fresh: this.#admin(pod), isRescue });
+      if (defect === undefined && errors[0] !== undefined && isRescue !== true) throw errors[0];
+      this.#errors.delete(pod.name);
       if (defect === undefined) this.#attempts.set(pod.name, mostAttempts);
       return defect;
     } catch (error) {

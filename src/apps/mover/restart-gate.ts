@@ -163,6 +163,7 @@ export class RestartGate {
   /** The next call of `enter` finds the Services changed, unless something has changed them back. */
   async #publish(pod: string, services: readonly Service[]): Promise<Permission> {
     const only = `no other pod can take its requests to Service ${services[0]?.metadata.name}, `;
+    if (this.#published.hasFailed(pod)) return await this.#published.restore(pod).then(() => publishing(services));
     if (this.#published.has(pod))
       return { kind: 'never', because: `${only}and something has reverted its publishNotReadyAddresses` };
     try {

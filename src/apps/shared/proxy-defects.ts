@@ -1,6 +1,5 @@
 // Finds defects with which a new Envoy still gets ready, so that it does not replace a proxy that works.
 import { detachText } from '../../core/std/detach.ts';
-import { isUnanswered } from '../../core/std/errors.ts';
 import { escapeControls } from '../../core/std/escape-controls.ts';
 import { findAddressDefect, findMachineAddressDefect } from './address-defects.ts';
 import { findGatewayDefect } from './gateway-defects.ts';
@@ -52,22 +51,19 @@ export const oldProxyPaths: readonly string[] = Object.values(queries).map(([pat
 
 /** A defect that the old proxy has too does not count, because it would stop every rollback. Rejects if the new proxy does not answer. */
 export async function findDefect(proxies: Proxies): Promise<string | undefined> {
-  const both = { ...proxies, old: lenient(proxies) };
+  const both = { ...proxies, old: lenient(proxies.old) };
   return await firstOf(findLostConfiguration(both), findLostModule(both));
 }
 
 /** `findDefect` for two proxies of one machine or pod. */
 export async function findSameHostDefect(proxies: Proxies): Promise<string | undefined> {
-  return await firstOf(findDefect(proxies), findLostTunnel({ ...proxies, old: lenient(proxies) }));
+  return await firstOf(findDefect(proxies), findLostTunnel({ ...proxies, old: lenient(proxies.old) }));
 }
 
 /** `findDefect` for two proxies of one pod. `own` is the proxy that the injector added. */
 export async function findInPlaceDefect(proxies: Proxies, own = proxies.old): Promise<string | undefined> {
-  const both = { ...proxies, old: lenient(proxies) };
-  return await firstOf(
-    findSameHostDefect(proxies),
-    findAddressDefect(both, own === proxies.old ? both.old : lenient({ old: own })),
-  );
+  const both = { ...proxies, old: lenient(proxies.old) };
+  return await firstOf(findSameHostDefect(proxies), findAddressDefect(both, lenient(own)));
 }
 
 /** A pod or WorkloadEntry keeps its label `networking.istio.io/tunnel`, so its callers continue to use HBONE. */
@@ -82,12 +78,8 @@ export async function findMissingTunnel(fresh: ReadAdmin): Promise<string | unde
 
 const tunnelListener: Query = [queries.listener[0], /^(connect_terminate)::/gm];
 
-/** An older Envoy may reject a query. */
-function lenient({ old, isStrict = false }: Omit<Proxies, 'fresh'>): ReadAdmin {
-  return (path, onLines) =>
-    old(path, onLines).catch((error: unknown) => {
-      if (isStrict && isUnanswered(error)) throw error;
-    });
+function lenient(read: ReadAdmin): ReadAdmin {
+  return (path, onLines) => read(path, onLines).catch(() => undefined);
 }
 
 /** For a new proxy of a machine that no client reaches yet. */

@@ -9,8 +9,6 @@ export interface Proxies {
   readonly fresh: ReadAdmin;
   /** The change is a way back, a rollback or a hold. */
   readonly isRescue?: boolean | undefined;
-  /** The comparison rejects if the old proxy does not answer. Otherwise that proxy counts as empty. */
-  readonly isStrict?: boolean;
 }
 
 /** A path on the admin port, and a pattern whose group finds names in its answer. Without `^` it can be slow for a long line. */

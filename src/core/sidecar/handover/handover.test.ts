@@ -449,7 +449,7 @@ for (const [imagePullPolicy, livenessProbe, isObstacle] of [
         { name: 'istio-proxy', imagePullPolicy },
       ],
     };
-    assert.equal(restartObstacle({ ...old, spec }, 0)?.includes('other pulls'), isObstacle || undefined);
+    assert.equal(restartObstacle({ ...old, spec }, 0)?.includes('other images'), isObstacle || undefined);
   });
 
 test('the classic sidecar of a Job restarts only with another image', () => {

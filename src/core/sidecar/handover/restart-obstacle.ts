@@ -44,7 +44,7 @@ export function lastingObstacle(pod: Pod, image: string | undefined): string | u
   if (strict !== undefined) return strict;
   const duringPull = proxyOf(pod)?.imagePullPolicy === 'Always' ? strictProbe(pod, pullSeconds) : undefined;
   if (duringPull !== undefined)
-    return `with imagePullPolicy Always, the proxy's restart waits for other pulls of its node, and ${duringPull}`;
+    return `with imagePullPolicy Always, the proxy's restart waits until its node has pulled other images, and ${duringPull}`;
   // A gateway gets the variable from the mesh configuration too, but ignores it.
   if (isSwitchedOn(pod, isGateway(pod) ? 'ISTIO_META_ENABLE_DNS_SERVER' : 'ISTIO_META_DNS_CAPTURE'))
     return 'the proxy answers the DNS queries of the application, which would fail during its restart';

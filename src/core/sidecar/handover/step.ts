@@ -23,7 +23,7 @@ export type Step =
   | { readonly kind: 'stopped'; readonly because: string; readonly isFinal?: true; readonly keepsEarlier?: true };
 
 /**
- * Start times. The keys are those of `stepKey` and `trialMarks`, and `call` for the call itself, or for its last failed step.
+ * Start times. The keys are those of `stepKey` and `trialMarks`, and `call` for the call itself.
  * `earlier-restart` is set if an earlier call has ordered a restart that was still pending.
  */
 export type Began = ReadonlyMap<string, number>;
