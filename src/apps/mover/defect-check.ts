@@ -8,7 +8,7 @@ import { adminPortOf, type PodPorts } from './observe.ts';
 
 const tunnelKey = 'networking.istio.io/tunnel';
 
-/** The last comparison has a result although the old proxy does not answer. */
+/** How often the proxies are compared if the old one does not answer. */
 const mostAttempts = 3;
 
 export class DefectCheck {
@@ -72,7 +72,7 @@ export class DefectCheck {
   }
 }
 
-/** A comparison treats a failed request to the old proxy as an empty answer, so it is complete only without such errors. */
+/** Adds the errors of unanswered requests to `errors`. A comparison treats them as empty answers, so it may then miss a defect. */
 export function recordUnanswered(read: ReadAdmin, errors: TransientError[]): ReadAdmin {
   return (path, onLines) =>
     read(path, onLines).catch((error: unknown) => {

@@ -31,7 +31,7 @@ export class Handover {
   readonly #changes: PodChanges;
   readonly #watch: PodWatch;
   readonly #began = new Map<string, number>();
-  /** The last step if it has failed, with the pod before it. */
+  /** The last step, if it has failed, and the pod as it was before that step. */
   #failed: { readonly step: Step; readonly pod: Pod } | undefined;
   #trialMs: number | undefined;
   #wasClosed = false;

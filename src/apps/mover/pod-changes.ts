@@ -24,7 +24,7 @@ import { adminPortOf } from './observe.ts';
 import type { PodClient } from './pod-client.ts';
 import { endProxy, restartProxy, retire } from './proxy-requests.ts';
 
-/** A proxy that hangs has to restart too. */
+/** The last attempt restarts the proxy even if it does not answer, because it may hang. */
 const mostAttempts = 3;
 
 export class PodChanges {

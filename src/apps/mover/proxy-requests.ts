@@ -32,7 +32,7 @@ export async function retire(client: Pick<PodClient, 'request'>, step: 'close' |
 interface Restart {
   readonly image: string | undefined;
   readonly metadata: object;
-  /** A request that the proxy does not answer is an error, so that the caller repeats the step. */
+  /** Throw if a ready proxy does not answer, because the caller then repeats the step. */
   readonly mayRepeat?: boolean;
 }
 
@@ -55,13 +55,13 @@ export async function restartProxy(
 }
 
 /**
- * Without this request, which old agents do not know, the agent drains again before it ends. Meanwhile it answers no probes of the application.
+ * Sends `/drain` to the agent of a closed proxy. Otherwise the agent drains again before it ends, and meanwhile answers no probes of the
+ * application. Old agents do not know this request.
  * A starting proxy must not get it: its startup probe would never pass, and the kubelet would then ignore the new image.
  */
 async function skipAgentDrain(client: Pick<PodClient, 'request'>, mustAnswer: boolean): Promise<void> {
   try {
-    const { isOpen } = readEnvoy(await client.request('GET', adminPort, envoyQuery));
-    if (!isOpen) await client.request('POST', statusPort, '/drain');
+    if (await isClosed(client)) await client.request('POST', statusPort, '/drain');
   } catch (error) {
     if (mustAnswer && isUnanswered(error)) throw error;
   }
@@ -80,7 +80,7 @@ export async function endProxy(client: Pick<PodClient, 'request'>, pod: Pod, nam
   const bridge = pod.spec.ephemeralContainers?.find((each) => each.name === name);
   if (bridge !== undefined) return await endBridge(client, bridgePorts(bridge).status);
   const willRestart = restartsAlways(pod) || (isRestartPending(pod) && hasKubeletSeen(pod) === true);
-  if (willRestart && (await isClosed(client))) await quit(client);
+  if (willRestart && (await isClosed(client).catch(() => false))) await quit(client);
 }
 
 /** Without the first request, some agents would stay for the bridge's whole drain. */
@@ -96,6 +96,5 @@ function restartsAlways(pod: Pod): boolean {
 
 /** Only an Envoy that is closed belongs to the old container. The pod's status can be seconds old. */
 async function isClosed(client: Pick<PodClient, 'request'>): Promise<boolean> {
-  const stats = await client.request('GET', adminPort, envoyQuery).catch(() => undefined);
-  return stats !== undefined && !readEnvoy(stats).isOpen;
+  return !readEnvoy(await client.request('GET', adminPort, envoyQuery)).isOpen;
 }

@@ -133,7 +133,7 @@ export function countRunning(
 
 function addProxy(workload: Running, { proxy, injected, move, namedServices }: PodProxy): void {
   increment(proxy, workload.counts);
-  if (namedServices !== undefined) workload.namedServices = union(workload, namedServices);
+  if (namedServices !== undefined) workload.namedServices = union(workload.namedServices, namedServices);
   if (injected !== proxy) workload.renewing = increment(injected, workload.renewing);
   if (move === 'call') workload.hasUnfinishedCall = true;
   if (move === 'bridged') workload.isBridged = true;
@@ -141,8 +141,8 @@ function addProxy(workload: Running, { proxy, injected, move, namedServices }: P
   if (move !== undefined) workload.unfinishedMoves = (workload.unfinishedMoves ?? 0) + 1;
 }
 
-function union({ namedServices = [] }: Pick<Running, 'namedServices'>, more: readonly string[]): readonly string[] {
-  return [...new Set([...namedServices, ...more])];
+function union(known: readonly string[] | undefined, more: readonly string[]): readonly string[] {
+  return [...new Set([...(known ?? []), ...more])];
 }
 
 function increment(revision: string, counts = new Map<string, number>()): Map<string, number> {
@@ -159,7 +159,7 @@ export function withRunning(
   const others = [...running].filter(([key]) => !keys.has(key));
   const counted = known.map((workload) => {
     const found = running.get(workloadKey(workload));
-    return found === undefined ? workload : { ...workload, ...countsOf(found, workload) };
+    return found === undefined ? workload : { ...workload, ...countsOf(found, workload.namedServices) };
   });
   return [
     ...counted,
@@ -167,13 +167,13 @@ export function withRunning(
   ];
 }
 
-function countsOf(found: Running, template: Pick<Running, 'namedServices'> = {}): Partial<InventoryWorkload> {
+function countsOf(found: Running, templateServices?: readonly string[]): Partial<InventoryWorkload> {
   const { counts, renewing, moving, unfinishedMoves } = found;
   return withoutUndefined({
     running: Object.fromEntries(counts),
     renewing: renewing && Object.fromEntries(renewing),
     moving: moving && Object.fromEntries(moving),
-    namedServices: found.namedServices && union(template, found.namedServices),
+    namedServices: found.namedServices && union(templateServices, found.namedServices),
     unfinishedMoves,
     hasUnfinishedCall: found.hasUnfinishedCall,
     isBridged: found.isBridged,

@@ -31,7 +31,11 @@ export async function readMore(cluster: ApiServer, state: ClusterState, flags: S
   // Errors become warnings, because the exit code describes only the progress.
   const stale = (await readStaleRules(cluster, known, rulesFrom({ lock: undefined, ...state }))).map(asWarning);
   writeProblems(
-    inCluster(state, [...stale, ...withoutRow(more.failingProxies, state), ...remoteFindings(known.configurations)]),
+    inCluster(state, [
+      ...stale,
+      ...unlistedProblems(more.failingProxies, state),
+      ...remoteFindings(known.configurations),
+    ]),
     io,
   );
   const { problems, ...rejected } = await readRisks(cluster, { ...state, ...more }, flags.manifests !== undefined);
@@ -39,8 +43,8 @@ export async function readMore(cluster: ApiServer, state: ClusterState, flags: S
   return { ...more, ...rejected };
 }
 
-/** The problems that no straggler shows, such as that of a failed Job. */
-function withoutRow(problems: readonly Problem[], { inventory }: ClusterState): readonly Problem[] {
+/** The problems that the table cannot show, because it lists only workloads with a running proxy. A failed Job has none. */
+function unlistedProblems(problems: readonly Problem[], { inventory }: ClusterState): readonly Problem[] {
   const keys = new Set(inventory.workloads.filter(({ running }) => running !== undefined).map(workloadKey));
   return problems.filter(({ path = '' }) => !keys.has(path));
 }

@@ -45,9 +45,8 @@ export function supports(
   ofRevision?: string,
 ): boolean {
   const version = versionOfImage(textAt(proxy, 'image') ?? '') ?? ofRevision;
-  return version === undefined
-    ? compat === 'istio' || assumedMinor >= firstMinor[setting]
-    : minorOf(version) >= firstMinor[setting];
+  const assumed = compat === 'istio' ? Number.POSITIVE_INFINITY : assumedMinor;
+  return (version === undefined ? assumed : minorOf(version)) >= firstMinor[setting];
 }
 
 /** Whether only the istiod of the version `to` sends hooks through the agent. An unknown `from` counts as old, an unknown `to` as new. */

@@ -6,7 +6,7 @@ import type { Reader } from './own-proxy.ts';
 const setting = /\b(?:discovery_?address|CA_ADDR)["']? ?:[\s"']{1,80}([a-z0-9-]{1,63})[.:]/gi;
 const mostServices = 4;
 
-/** The first parts of these host names, such as `istiod-1-25-2`. Undefined for most pods. */
+/** The Services that the annotations name as discoveryAddress or CA_ADDR, such as `istiod-1-25-2`. Undefined if there are none. */
 export function namedServicesOf(at: Reader): readonly string[] | undefined {
   const read = (key: string) => labelText(at(['metadata', 'annotations', key]) ?? '');
   const [config, address] = [read('proxy.istio.io/config'), read('sidecar.istio.io/discoveryAddress')];
