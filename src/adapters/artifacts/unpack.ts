@@ -9,9 +9,8 @@ import { extract, type Header } from 'tar-stream';
 import {
   type ArtifactIdentity,
   artifactFiles,
-  checkEntry,
+  entryCheck,
   parseArtifactManifest,
-  type SeenNames,
 } from '../../core/vm/artifact/index.ts';
 
 /** The archive breaks a rule, so it can never be unpacked. */
@@ -59,11 +58,10 @@ export async function readArchive(
   maxBytes: number,
   read: (entry: Header, content: Content) => Promise<void>,
 ): Promise<number> {
-  let seen: SeenNames = new Map();
+  const check = entryCheck();
   const entries = extract().on('entry', (entry, content, next) => {
-    const check = checkEntry(seen, entry);
-    if (check.kind === 'refused') return next(new RefusedArchive(check.because));
-    seen = check.seen;
+    const because = check(entry);
+    if (because !== undefined) return next(new RefusedArchive(because));
     read(entry, content as Content).then(() => next(), next);
   });
   try {

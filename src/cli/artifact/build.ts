@@ -6,10 +6,9 @@ import {
   type ArtifactIdentity,
   addressIn,
   artifactFiles,
-  checkEntry,
   contentProblems,
+  entryCheck,
   formatArtifactManifest,
-  type SeenNames,
   type SourceFile,
 } from '../../core/vm/artifact/index.ts';
 import { versionOfRevision } from '../../core/workload/index.ts';
@@ -54,12 +53,6 @@ async function readStarts(entries: readonly SourceEntry[]): Promise<ReadonlyMap<
 }
 
 function entryProblems(entries: readonly SourceEntry[], folder: string): readonly Problem[] {
-  let seen: SeenNames = new Map();
-  return entries.flatMap((entry) => {
-    const check = checkEntry(seen, entry);
-    if (check.kind === 'refused')
-      return [{ code: 'artifact-invalid', severity: 'error' as const, file: folder, message: check.because }];
-    seen = check.seen;
-    return [];
-  });
+  const messages = entries.map(entryCheck()).filter((message) => message !== undefined);
+  return messages.map((message) => ({ code: 'artifact-invalid', severity: 'error', file: folder, message }));
 }

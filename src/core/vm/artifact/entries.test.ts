@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ArchiveEntry, checkEntry, type SeenNames } from './entries.ts';
+import { type ArchiveEntry, entryCheck } from './entries.ts';
 
 const file = (name: string, mode = 0o644): ArchiveEntry => ({ name, type: 'file', mode });
 const folder = (name: string): ArchiveEntry => ({ name, type: 'directory', mode: 0o755 });
@@ -8,13 +8,7 @@ const link = (name: string, linkname: string): ArchiveEntry => ({ name, type: 's
 
 /** The reason for the first refused entry; undefined if all are accepted. */
 function refusal(entries: readonly ArchiveEntry[]): string | undefined {
-  let seen: SeenNames = new Map();
-  for (const entry of entries) {
-    const check = checkEntry(seen, entry);
-    if (check.kind === 'refused') return check.because;
-    seen = check.seen;
-  }
-  return undefined;
+  return entries.map(entryCheck()).find((because) => because !== undefined);
 }
 
 const rows: readonly (readonly [title: string, entries: readonly ArchiveEntry[], because: RegExp | undefined])[] = [

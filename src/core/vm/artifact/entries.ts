@@ -13,22 +13,17 @@ export interface ArchiveEntry {
 }
 
 /** Names so far: the spelling of each path, by its form without upper case. Folders that only files name are included. */
-export type SeenNames = ReadonlyMap<string, SeenName>;
-interface SeenName {
-  readonly name: string;
-  readonly isFolder: boolean;
-}
+type SeenNames = Map<string, { readonly name: string; readonly isFolder: boolean }>;
 
-export type EntryCheck =
-  | { readonly kind: 'accepted'; readonly seen: SeenNames }
-  | { readonly kind: 'refused'; readonly because: string };
-
-/** Checks the next entry of an archive. `seen` is the result of the entry before it, at first an empty map. */
-export function checkEntry(seen: SeenNames, entry: ArchiveEntry): EntryCheck {
-  const name = entry.name.replace(/\/$/, '');
-  const because = nameProblem(name) ?? typeProblem(entry) ?? linkProblem(entry, name);
-  if (because !== undefined) return { kind: 'refused', because: `${JSON.stringify(entry.name)} ${because}` };
-  return addName(seen, name, entry.type === 'directory');
+/** Returns a function that checks the entries of one archive in their order. Its result says why an entry is refused; undefined accepts it. */
+export function entryCheck(): (entry: ArchiveEntry) => string | undefined {
+  const seen: SeenNames = new Map();
+  return (entry) => {
+    const name = entry.name.replace(/\/$/, '');
+    const because = nameProblem(name) ?? typeProblem(entry) ?? linkProblem(entry, name);
+    if (because !== undefined) return `${JSON.stringify(entry.name)} ${because}`;
+    return addName(seen, name, entry.type === 'directory');
+  };
 }
 
 function nameProblem(name: string): string | undefined {
@@ -55,21 +50,20 @@ function linkProblem({ type, linkname }: ArchiveEntry, name: string): string | u
   return `is a link to ${JSON.stringify(target)}, which may be outside of the folder`;
 }
 
-/** Adds a path and its folders. A file system that ignores case would mix up names that differ only in it. */
-function addName(seen: SeenNames, name: string, isFolder: boolean): EntryCheck {
-  const next = new Map(seen);
+/** Adds a path and its folders, or returns why it cannot. A file system that ignores case would mix up names that differ only in it. */
+function addName(seen: SeenNames, name: string, isFolder: boolean): string | undefined {
   const parts = name.split('/');
   for (let length = 1; length <= parts.length; length++) {
     const path = parts.slice(0, length).join('/');
     const isLast = length === parts.length;
     const key = path.normalize('NFC').toLowerCase();
-    const before = next.get(key);
+    const before = seen.get(key);
     const shown = JSON.stringify(path);
     if (before !== undefined && before.name !== path)
-      return { kind: 'refused', because: `${shown} and ${JSON.stringify(before.name)} differ only in case` };
+      return `${shown} and ${JSON.stringify(before.name)} differ only in case`;
     if (before !== undefined && !(before.isFolder && (isFolder || !isLast)))
-      return { kind: 'refused', because: `${shown} ${isLast ? 'occurs twice' : 'is not a folder'}` };
-    next.set(key, { name: path, isFolder: isFolder || !isLast });
+      return `${shown} ${isLast ? 'occurs twice' : 'is not a folder'}`;
+    seen.set(key, { name: path, isFolder: isFolder || !isLast });
   }
-  return { kind: 'accepted', seen: next };
+  return undefined;
 }

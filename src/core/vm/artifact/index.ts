@@ -1,6 +1,6 @@
 // Public API of `artifact`: what a virtual machine gets for a revision.
 export { addressIn, contentProblems, type SourceFile } from './contents.ts';
-export { type ArchiveEntry, checkEntry, type SeenNames } from './entries.ts';
+export { type ArchiveEntry, entryCheck } from './entries.ts';
 export {
   type ArtifactIdentity,
   artifactAt,
