@@ -2,6 +2,8 @@
 // sandboxes are removed.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { echoMs } from '../../src/cli/shared/stop-signal.ts';
 import { type RunningPods, runPods } from '../process/run.ts';
 import { layout } from '../rig/layout.ts';
 import { containerdDown, containerdUp, ctr } from './containerd.ts';
@@ -90,6 +92,7 @@ test('the second Ctrl-C kills the pod', async () => {
   await run.saw(/\| up/);
   run.child.kill('SIGINT');
   await run.saw('deleting the pods');
+  await sleep(echoMs + 100);
   run.child.kill('SIGINT');
   assert.equal(await run.ended, 1);
   assertNoContainers();

@@ -11,6 +11,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parse } from 'yaml';
 import { readFrames } from '../../src/apps/pod-runner/frames.ts';
+import { echoMs } from '../../src/cli/shared/stop-signal.ts';
 import { runPods, shellPod } from './run.ts';
 
 test('a container has its environment, volumes, user, network and working directory', async () => {
@@ -154,11 +155,14 @@ test('a command that does not exist is a StartError, and Failed is exit status 1
   run.remove();
 });
 
-test('PID 1 without a handler ignores TERM; a second Ctrl-C kills the pods', async () => {
+test('PID 1 without a handler ignores TERM; a second Ctrl-C kills the pods, but not the first one that npx repeats', async () => {
   const run = runPods(shellPod('deaf', 'echo up; sleep 600'));
   await run.saw('| up');
   run.child.kill('SIGINT');
   await run.saw('a second signal kills them');
+  run.child.kill('SIGINT');
+  await sleep(echoMs + 100);
+  assert.doesNotMatch(run.stderr(), /killing the pods/);
   const startMs = performance.now();
   run.child.kill('SIGINT');
   assert.equal(await run.ended, 1);

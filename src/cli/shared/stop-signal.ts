@@ -3,7 +3,7 @@
 const signals = ['SIGINT', 'SIGTERM'] as const;
 
 /** A terminal signals `npx` and its command together, and `npx` then forwards the signal. */
-const echoMs = 1000;
+export const echoMs = 1000;
 
 /** Calls `stop` for the first signal. Another one ends the process, unless it comes at once. Returns a function that restores the default. */
 export function onStopSignal(stop: () => void): () => void {

@@ -33,6 +33,7 @@ import { processElector } from '../../shared/elector.ts';
 import type { Io } from '../../shared/io.ts';
 import { requireRuleFiles } from '../../shared/rollout-files.ts';
 import { shortFields } from '../../shared/short-fields.ts';
+import { onStopSignal } from '../../shared/stop-signal.ts';
 import { systemFailure } from '../../shared/system-error.ts';
 import type { Mode } from '../flags.ts';
 
@@ -274,7 +275,7 @@ function endOnSignals(): () => void {
 /** @param serving is called when signals are handled here */
 function terminated(serving: () => void): Promise<void> {
   const { promise, resolve: done } = Promise.withResolvers<void>();
-  for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => done());
+  onStopSignal(done);
   serving();
   return promise;
 }

@@ -11,6 +11,7 @@ import { UsageError } from '../../../core/std/errors.ts';
 import type { PodNode } from '../../../ports/pod-node.ts';
 import type { Io } from '../../shared/io.ts';
 import { writeLine } from '../../shared/print.ts';
+import { echoMs } from '../../shared/stop-signal.ts';
 import { systemFailure } from '../../shared/system-error.ts';
 import { type KubeletFlags, policyOptions } from '../shared/kubelet-flags.ts';
 import { loadManifests } from '../shared/runnable-manifests.ts';
@@ -124,13 +125,15 @@ interface Signals {
 /** The first signal deletes every pod with its grace period, the second kills them. */
 function listenToSignals(host: PodHost, node: PodNode, io: Io): Signals {
   const { promise, resolve: force } = Promise.withResolvers<void>();
-  let count = 0;
+  let firstMs: number | undefined;
+  let wasForced = false;
   const onSignal = (name: NodeJS.Signals) => {
-    count++;
-    if (count === 1) {
+    if (firstMs === undefined) {
+      firstMs = io.nowMs();
       writeLine(io.stderr, `${name}: deleting the pods; a second signal kills them`);
       host.deleteAll();
-    } else if (count === 2) {
+    } else if (!wasForced && io.nowMs() - firstMs >= echoMs) {
+      wasForced = true;
       writeLine(io.stderr, `${name}: killing the pods`);
       void node.close().then(force);
     }
@@ -139,7 +142,7 @@ function listenToSignals(host: PodHost, node: PodNode, io: Io): Signals {
   for (const name of names) process.on(name, onSignal);
   return {
     forced: promise,
-    wasForced: () => count > 1,
+    wasForced: () => wasForced,
     stop: () => {
       for (const name of names) process.off(name, onSignal);
     },
