@@ -1,5 +1,6 @@
 // Asks the Envoy of a pod about obstacles to a move that the pod's spec does not show.
 import {
+  type Destination,
   hasMemoryLimit,
   hasRunningBridge,
   isDrained,
@@ -12,7 +13,7 @@ import {
 } from '../../core/sidecar/handover/index.ts';
 import { isUnanswered, TransientError, UsageError } from '../../core/std/errors.ts';
 import { runsWasm } from '../shared/wasm-defects.ts';
-import { adminPortOf } from './observe.ts';
+import { adminPortOf, Observer } from './observe.ts';
 import { mostAttempts, type PodClient } from './pod-client.ts';
 
 export class ProxyQuestions {
@@ -38,6 +39,18 @@ export class ProxyQuestions {
     if (!isGateway(this.#pod) || hasRunningBridge(this.#pod) || isDrained(this.#pod)) return undefined;
     const hasQuic = /^udp_/m.test(await this.#ask('/listeners'));
     return hasQuic ? 'it serves HTTP/3, and would accept no such connections while its old proxy drains' : undefined;
+  }
+
+  /** Whether a proxy of the destination accepts connections, so that the move needs no further bridge. False if the proxies do not answer. */
+  async isServing(destination: Destination): Promise<boolean> {
+    const observer = new Observer(this.#client.request.bind(this.#client), destination, () => 0);
+    try {
+      const { own, bridges } = await observer.observe(this.#pod);
+      return [own, ...bridges].some(({ isNew, isOpen, isReady }) => isNew && isOpen && isReady);
+    } catch (error) {
+      if (error instanceof TransientError) return false;
+      throw error;
+    }
   }
 
   /** Returns '' if the request fails. */

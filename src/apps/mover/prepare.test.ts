@@ -9,6 +9,7 @@ import type { Selecting } from '../../core/workload/index.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { preparePod } from './prepare.ts';
+import { envoyAnswer } from './testing/simulated-envoy.ts';
 
 const suffixesKey = 'sidecar.istio.io/statsInclusionSuffixes';
 const plain = injectedPod('a-1');
@@ -355,9 +356,11 @@ for (const [what, spec, expected] of [
     assert.match(prepared.warnings.map(({ code, message }) => `${code}: ${message}`).join(), expected);
   });
 
-for (const [what, env, expected] of [
-  ['would stay', capturing.env, /"refused".*renew its certificate/],
-  ['would end', [], /"moves"/],
+for (const [what, env, to, isOpen, expected] of [
+  ['would stay', capturing.env, 'b-2', true, /"refused".*renew its certificate/],
+  ['would end', [], 'b-2', true, /"moves"/],
+  ['is not needed, because that one serves the revision', capturing.env, 'c-3', true, /"moves"/],
+  ['is needed, because that one is closed', capturing.env, 'c-3', false, /"refused".*renew its certificate/],
 ] as const)
   test(`a pod whose next bridge would share the sockets of a running one, and ${what}: ${expected.source}`, async () => {
     const own = proxyOf(old) ?? assert.fail();
@@ -365,7 +368,9 @@ for (const [what, env, expected] of [
     const bridge = bridgeFor({ ...old, spec }, injectedPod('c-3'));
     const status = { ...old.status, ephemeralContainerStatuses: [{ name: bridge.name, state: { running: {} } }] };
     const pod = { ...old, spec: { ...spec, ephemeralContainers: [bridge] }, status };
-    assert.match(JSON.stringify(await prepare(pod, 'b-2', { isBack: false })), expected);
+    const envoy = { address: 'istiod-c-3:15012', startedMs: 0, isOpen, isDraining: false };
+    const podHttp: PodHttp = ({ path }) => Promise.resolve({ status: 200, body: envoyAnswer(envoy, path, {}, 5000) });
+    assert.match(JSON.stringify(await prepare(pod, to, { isBack: false, podHttp })), expected);
   });
 
 test('it is known before the move that the bridge stays in the only pod of a ServiceEntry', async () => {

@@ -153,7 +153,7 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   if (ofCluster !== undefined) return refused(ofCluster);
   const warnings = [...lost, ...(await readWarnings(cluster, pod, move, wanted))];
   const staying = warnings.some(({ code }) => code === 'bridge-stays') && stayingRefusal(pod, destination.revision);
-  if (staying) return refused(staying);
+  if (staying && !(await proxy.isServing(destination))) return refused(staying);
   return { kind: 'moves', from: unchangedProxy(pod)?.revision ?? proxyRevision(pod.metadata) ?? '', move, warnings };
 }
 

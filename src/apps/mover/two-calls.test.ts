@@ -131,3 +131,10 @@ test('a move that is repeated after its proxy was restored gives it the new cont
   faults.isOwnBroken = false;
   assert.deepEqual([(await movePod(pod.context(), pod.move, () => {})).kind, pod.open], ['done', [15000]]);
 });
+
+test('a second move that fails after the proxy was restored leaves no empty address', async () => {
+  const pod = new SimulatedPod({ isOwnBroken: true, missingImage: 'proxyv2:third' });
+  assert.equal((await movePod(pod.context(), pod.move, () => {})).kind, 'stopped');
+  assert.equal((await movePod(pod.context(), moveTo(pod, 'third'), () => {})).kind, 'stopped');
+  assert.equal(pod.metadata.annotations?.['sidecar.istio.io/discoveryAddress'], undefined);
+});

@@ -56,7 +56,7 @@ export function stayingRefusal(pod: Pod, revision: string): Refusal | undefined 
   return {
     because:
       'its next proxy would have to stay, but could not renew its certificate beside the proxies of earlier moves',
-    hint: 'finish its last move first, or replace the pod',
+    hint: 'replace the pod, or first finish its last move, which a hold prevents',
   };
 }
 
