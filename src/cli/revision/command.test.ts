@@ -406,6 +406,16 @@ test("revision check finds the default revision of Fairway's injector", async ()
   assert.deepEqual([code, /^Fairway's injector +gives it to pods/m.test(stdout)], [1, true]);
 });
 
+test("revision check finds Fairway's injector, which would outlast the control plane", async () => {
+  const [injector] = injectors as readonly [object];
+  const metadata = { name: 'istio-fairway-inject-1-25-2', labels: { 'fairway.dev/revision': '1-25-2' } };
+  const { code, stdout } = await check('1-25-2', ...unused, { ...injector, metadata });
+  assert.deepEqual(
+    [code, /^Fairway's injector +injects it +run `fairway admission give-back/m.test(stdout)],
+    [1, true],
+  );
+});
+
 test('revision check: outdated tables of the policy use a revision while the policy is bound', async () => {
   const metadata = { name: 'fairway-1-krispr' };
   const binding = { apiVersion: 'admissionregistration.k8s.io/v1', kind: 'MutatingAdmissionPolicyBinding', metadata };

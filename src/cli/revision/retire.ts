@@ -1,7 +1,6 @@
 // Marks a revision that nothing uses as retired, and prints the commands that remove it. It changes no cluster.
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { injectConfigurationName } from '../../core/admission/install/index.ts';
 import type { ClusterState } from '../../core/progress/index.ts';
 import { otherEnding } from '../../core/rollout/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
@@ -48,22 +47,12 @@ function revisionsOf({ shared, clusters }: ClusterStates): readonly string[] {
   return [...new Set([...installed, ...buckets.flatMap(({ shares }) => [...shares.keys()])])].sort();
 }
 
-/** Fairway's injector goes first: its manifests cannot have a retired revision, and a pod with its proxy could not start without istiod. */
 function stepsOf(revision: string, clusters: readonly ClusterState[], flags: StatesFlags): readonly string[] {
-  const injector = injectConfigurationName(revision);
-  const injecting = clusters.filter(({ webhooks = [] }) =>
-    webhooks.some(({ configuration }) => configuration === injector),
-  );
   const line = (command: string, context: string): string =>
     `  ${command}${shellFlag('kubeconfig', flags.kubeconfig)}${shellFlag('context', context || flags.context)}`;
-  const each = (command: string, among = clusters) => among.map(({ name }) => line(command, name));
+  const each = (command: string) => clusters.map(({ name }) => line(command, name));
   const rules = shellFlag('config', flags.config === '.' ? '' : flags.config) + shellFlag('cluster', flags.cluster);
-  const withoutInjector = [
-    `Install Fairway without --inject ${revision}, after you have deleted that injector:`,
-    ...each(`kubectl delete mutatingwebhookconfiguration ${injector}`, injecting),
-  ];
   const steps = [
-    ...(injecting.length > 0 ? [withoutInjector] : []),
     ['Merge the edit, and wait until every cluster has it. Krispr then replaces this label on new pods.'],
     ['Check that no pod got the revision meanwhile:', ...each(`fairway revision check ${revision}${rules}`)],
     [

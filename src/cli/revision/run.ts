@@ -1,5 +1,10 @@
 // Shows what still uses a revision.
-import { automaticRevision, injectorsOf, ownDefaultRevision } from '../../core/admission/injectors/index.ts';
+import {
+  automaticRevision,
+  injectedByFairway,
+  injectorsOf,
+  ownDefaultRevision,
+} from '../../core/admission/injectors/index.ts';
 import { type ClusterState, type Use, usesOf } from '../../core/progress/index.ts';
 import { resolveTag } from '../../core/rollout/inventory/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
@@ -122,9 +127,7 @@ export async function readUsers(flags: StatesFlags, io: Io): Promise<ClusterStat
   return await readClusterStates(flags, io, { readMore });
 }
 
-async function readWebhooks(
-  cluster: ApiServer,
-): Promise<Pick<ClusterState, 'webhooks' | 'configurations' | 'ownDefault' | 'automatic' | 'deployedRevisions'>> {
+async function readWebhooks(cluster: ApiServer): Promise<Partial<ClusterState>> {
   const [mutating, validating] = await Promise.all([configurationsOf(cluster), validatingConfigurationsOf(cluster)]);
   const calls = [...mutating, ...validating].flatMap(({ metadata, webhooks = [] }) =>
     webhooks.flatMap(({ clientConfig }) => {
@@ -135,6 +138,7 @@ async function readWebhooks(
   return {
     webhooks: calls,
     configurations: mutating.map(({ metadata }) => metadata),
+    ownInjectors: injectedByFairway(injectorsOf(mutating)),
     ownDefault: ownDefaultRevision(mutating),
     automatic: automaticRevision(injectorsOf(mutating)),
     deployedRevisions: await readDeployedRevisions(cluster, mutating),

@@ -4,7 +4,7 @@ import type { ClusterState } from './cluster-state.ts';
 
 export function admissionUses(
   revision: string,
-  { inventory, ownDefault, automatic, deployedRevisions = [] }: ClusterState,
+  { inventory, ownInjectors = [], ownDefault, automatic, deployedRevisions = [] }: ClusterState,
 ) {
   const names = inventory.revisions.get(revision)?.tags ?? [];
   const tags = names.map((tag) => ({
@@ -16,6 +16,7 @@ export function admissionUses(
     ...tags,
     ...(automatic === revision && !names.includes('default') ? [automaticUse] : []),
     ...(ownDefault === revision ? [ownDefaultUse] : []),
+    ...(ownInjectors.includes(revision) ? [ownInjectorUse(revision)] : []),
     ...(deployedRevisions.includes(revision) ? [krisprUse] : []),
   ];
 }
@@ -31,6 +32,12 @@ const ownDefaultUse = {
   how: 'gives it to pods that name no revision',
   remedy: 'install Fairway with another default revision, or with none',
 };
+
+/** Krispr and `hold` would take the revision for installed, because its injector outlasts its istiod. */
+function ownInjectorUse(revision: string) {
+  const remedy = `run \`fairway admission give-back ${revision}\`, delete its webhook configuration, and install Fairway without --inject ${revision}`;
+  return { by: "Fairway's injector", how: 'injects it', remedy };
+}
 
 const krisprUse = {
   by: 'Krispr',

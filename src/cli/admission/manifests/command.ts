@@ -41,7 +41,10 @@ function withServerFlags(command: Command): Command {
     .addOption(clusterOption())
     .option('--namespace <name>', 'namespace that is created for the server', 'fairway-system')
     .option('--replicas <n>', 'replicas of the server', parseReplicas, 2)
-    .option('--tls-secret <name>', 'Secret (kubernetes.io/tls) with a certificate that you renew yourself')
+    .option(
+      '--tls-secret <name>',
+      'Secret (kubernetes.io/tls) with a certificate that you renew yourself; adding or removing it later breaks the webhooks',
+    )
     .option('--ca-file <file>', 'root certificates of --tls-secret, as PEM')
     .option('--api-servers <cidr...>', 'networks of the API servers; a NetworkPolicy blocks all other clients', [])
     .option(

@@ -20,7 +20,7 @@ import {
 import { remoteFindings } from './remote.ts';
 import { isDeactivated } from './switched-off.ts';
 import { type Injection, templateFindings } from './template-findings.ts';
-import { type Trust, trustFindings } from './trust.ts';
+import { bundleHint, type Trust, trustFindings } from './trust.ts';
 import { type CheckedValidator, validatorFindings } from './validator-findings.ts';
 
 interface RunningPod {
@@ -158,7 +158,7 @@ function bundleFindings(
         severity: 'error',
         path: `${metadata.name}/${name}`,
         message,
-        hint: "the webhook's server writes the caBundle: read its log",
+        hint: bundleHint,
       },
     ];
     if (clientConfig.caBundle === undefined || clientConfig.caBundle === '')

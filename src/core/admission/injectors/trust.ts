@@ -18,6 +18,9 @@ export interface ServiceName {
   readonly name: string;
 }
 
+export const bundleHint =
+  "the webhook's server writes the caBundle: read its log. With Fairway's --tls-secret, apply the manifests with the right --ca-file instead";
+
 export function trustFindings(trust: readonly Trust[], configurations: readonly Configuration[]): readonly Problem[] {
   const silent = trust.flatMap((each) => (each.kind === 'silent' ? silentInjectors(each.service, configurations) : []));
   const unchecked = trust.flatMap((each) => uncheckedBecause(each, configurations));
@@ -88,7 +91,7 @@ function untrusted({ webhook, certificate, reason }: Extract<Trust, { kind: 'unt
     severity: 'error',
     path: webhook,
     message: `the caBundle does not trust ${certificate}: ${reason}`,
-    hint: "the webhook's server writes the caBundle: read its log",
+    hint: bundleHint,
   };
 }
 
