@@ -19,7 +19,7 @@ export interface Choice {
 
 export function chooseMachines(group: Group): Choice {
   const { machines, target, isPaused } = group;
-  const failed = machines.filter((each) => revisionOf(each) === target && hasFailedUpgrade(each));
+  const failed = failedMachines(group);
   const isStopped = hasTooManyFailures(group, failed);
   const pending = machines.filter((each) => needsUpdate(each, target));
   const returning = pending.filter(rollbackTest(target, group.fleet));
@@ -41,6 +41,10 @@ export function chooseMachines(group: Group): Choice {
       ...rollbackProblems(group, back),
     ],
   };
+}
+
+function failedMachines({ machines, removed, target }: Group): readonly Machine[] {
+  return [...machines.filter(hasFailedUpgrade), ...removed].filter((each) => revisionOf(each) === target);
 }
 
 /** Machines that do not answer count too, because a failed machine cannot report its failure while it reboots. */
@@ -75,17 +79,23 @@ function chooseRollbacks(candidates: readonly Machine[], group: Group): readonly
     if (offline.includes(each)) return false;
     return (each.isHealthy ? isChanging(each) : updateOf(each) === 'running') && !isOverdue(each, group.nowMs);
   });
-  return [...candidates.filter(isUnavailable), ...withinLimit(candidates.filter(isAvailable), counted, group)];
+  // A machine whose update was never confirmed still serves.
+  const serves = (each: Machine): boolean =>
+    isAvailable(each) || (each.isHealthy && updateOf(each) === 'silent' && isOverdue(each, group.nowMs));
+  return [...candidates.filter((each) => !serves(each)), ...withinLimit(candidates.filter(serves), counted, group)];
 }
 
-/** Unhealthy machines are unavailable already. Their updates are limited too, because a machine without a WorkloadEntry may still serve. */
+/** The updates of unavailable machines are limited too, because a machine without a WorkloadEntry, or with an unconfirmed update, may still serve. */
 function chooseUpgrades(candidates: readonly Machine[], group: Group): readonly Machine[] {
   if (candidates.length === 0) return [];
   const unavailable = group.machines.filter(isUnavailable);
   const unhealthy = candidates.filter((each) => !each.isHealthy && !isUpdating(each));
+  const updating = unavailable.filter(isUpdating);
+  const unfinished = candidates.filter((each) => isUnavailable(each) && isUpdating(each));
+  const begun = updating.filter((each) => revisionOf(each) === group.target);
   return [
-    ...candidates.filter((each) => isUnavailable(each) && isUpdating(each)),
-    ...withinLimit(unhealthy, unavailable.filter(isUpdating), group),
+    ...withinLimit(unfinished, begun, group),
+    ...withinLimit(unhealthy, updating, group),
     ...withinLimit(candidates.filter(isAvailable), unavailable, group),
   ];
 }

@@ -38,6 +38,9 @@ const states = {
   misnamed: { report: { isIdle: false, serving: '1-0', downloadError: 'HTTP 404' } },
   switching: { isHealthy: false, tags: tagged('1-2', 1), report: { isIdle: false } },
   silent: { tags: tagged('1-2', 60) },
+  unconfirmed: { tags: tagged('1-1', 60) },
+  unconfirmedAhead: { tags: tagged('1-3', 60) },
+  misaddressed: { isHealthy: false, tags: tagged('1-1', 1), report: { isIdle: true, serving: '1-1' } },
   arrived: { tags: tagged('1-2', 1), report: { isIdle: true, serving: '1-2' } },
   broken: { isHealthy: false, tags: tagged('1-2', 60), report: { isIdle: true, serving: '1-2' } },
   notBack: {
@@ -83,6 +86,7 @@ const many = (count: number): readonly State[] => Array.from({ length: count }, 
 const usual: UpdateRules = { targetOf: () => '1-2', slotOf: slots(''), mover: defaultMover };
 const frozen = { freezes: [{ fromMs: 0, toMs: nowMs + dayMs }] };
 const limit = (maxUnavailable: number | string) => ({ machines: { ...defaultMover.machines, maxUnavailable } });
+const bothStuck = 'machine-stuck,machine-stuck';
 
 const cases: readonly (readonly [
   what: string,
@@ -162,6 +166,10 @@ const cases: readonly (readonly [
   ['the previous revision is a rollback with any name', ['upgraded'], frozen, '0', ''],
   ['a name that sorts first is not a rollback', ['named'], frozen, '', ''],
   ['machines without entries do not all begin', ['down', 'down', 'down'], {}, '0', 'group-limit'],
+  ['machines with unconfirmed updates do not all begin', ['unconfirmed', 'unconfirmed'], {}, '0', bothStuck],
+  ['nor do they follow one that stays unconfirmed', ['silent', 'unconfirmed'], {}, '', bothStuck],
+  ['nor do they all go back', ['unconfirmedAhead', 'unconfirmedAhead'], {}, '0', bothStuck],
+  ['machines that never got healthy do not all begin', ['misaddressed', 'misaddressed'], {}, '0', 'group-limit'],
   ['a new machine gets a revision during a rollback', ['booted', 'ahead'], {}, '0,1', ''],
   ['a machine whose tags were rejected does not block others', ['rejected', 'old'], {}, '1', ''],
   ['a rollback of a group without healthy entries is reported', ['aheadDown', 'aheadDown'], {}, '0,1', 'machine-group'],

@@ -31,6 +31,8 @@ export interface UpdateRules {
   readonly fleet?: Versions;
   /** The start of a roll-out as the last pass saw it. All machines with that time in their tags may have been replaced since. */
   readonly lastStartMs?: (namespace: string, target: string) => number | undefined;
+  /** Machines that an upgrade has broken, and that no longer exist. They count as failures of their group. */
+  readonly removed?: readonly Machine[];
   /** Whether the Mesh is paused. Then only new machines get a revision. */
   readonly isPaused?: boolean;
   /** Whether the cluster has the control plane of a revision. If not, its namespaces wait as in a pause. */
@@ -77,14 +79,15 @@ export function sortMachines(machines: readonly Machine[], { slotOf }: UpdateRul
 
 /** `machines` are whole groups of one namespace, in the order of `sortMachines`. */
 export function decideNamespace(machines: readonly Machine[], target: string, pass: Pass, lastMs?: number): Decision {
-  const { nowMs, mover, fleet, isInstalled = () => true } = pass;
+  const { nowMs, mover, fleet, removed = [], isInstalled = () => true } = pass;
   const isMissing = !isInstalled(target);
   const isPaused = pass.isPaused === true || isMissing;
   const [limits, recordedMs] = [mover.machines, rolloutStartMs(machines, target, nowMs)];
   const startMs = recordedMs ?? lastMs ?? nowMs;
   const isDue = (machine: Machine): boolean => pass.mayBegin && nowMs >= startMs + delayMsOf(machine, pass);
+  const common = { target, fleet, limits, isDue, isInstalled, isPaused, nowMs };
   const choices = Array.from(Map.groupBy(machines, groupOf), ([name, some]) =>
-    chooseMachines({ name, machines: some, target, fleet, limits, isDue, isInstalled, isPaused, nowMs }),
+    chooseMachines({ ...common, name, machines: some, removed: removed.filter((each) => groupOf(each) === name) }),
   );
   const chosen = new Map(choices.flatMap((choice) => choice.chosen));
   const recording = recordedMs === undefined && !isPaused ? machines.filter((each) => revisionOf(each) !== target) : [];

@@ -7,6 +7,8 @@ export interface Group {
   readonly name: string;
   /** In the order of their updates. */
   readonly machines: readonly Machine[];
+  /** Machines that were broken at the last pass that saw them, and no longer exist. */
+  readonly removed: readonly Machine[];
   readonly target: string;
   readonly fleet: Versions;
   readonly limits: FleetMover['machines'];
@@ -21,6 +23,6 @@ export interface Group {
 export const limitOf = ({ limits, machines }: Group): number => unavailableLimit(limits, machines.length);
 
 /** Whether the machine has become unhealthy since its update to the group's revision began. */
-export function isBroken(machine: Machine, { target }: Group): boolean {
+export function isBroken(machine: Machine, { target }: Pick<Group, 'target'>): boolean {
   return !machine.isHealthy && revisionOf(machine) === target && updateStartOf(machine).wasHealthy;
 }
