@@ -83,13 +83,23 @@ export async function runPass(
   const waves = machineWaves(machines, rules, observedMs);
   memory.starts = rememberStarts(starts, waves, rules);
   context.onFound?.({ machineWaves: waves });
+  return [...problems, ...(await writeAll(changes, context, { leadership, rejected, observedMs }))];
+}
+
+interface Writing extends Pick<PassMemory, 'rejected'> {
+  readonly leadership: AbortSignal;
+  readonly observedMs: number;
+}
+
+async function writeAll(changes: readonly TagChange[], context: PassContext, writing: Writing) {
+  const { leadership, rejected, observedMs } = writing;
   const writes: Promise<UpdateProblem | undefined>[] = [];
   for (const change of changes.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     if (leadership.aborted || context.nowMs() - observedMs > writingMs) break;
     writes.push(write(change, context, leadership, rejected));
     await context.sleep(writePauseMs);
   }
-  return [...problems, ...(await Promise.all(writes)).flatMap((problem) => problem ?? [])];
+  return (await Promise.all(writes)).flatMap((problem) => problem ?? []);
 }
 
 /** A pass may not have time for all changes. */

@@ -1,7 +1,7 @@
 // Chooses the machines of one workload group whose updates begin now.
 import { chooseFirstRevisions, isNew, isStarting, isTargetProven, mayBeLaunching } from './first-revision.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
-import { isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf } from './machine.ts';
+import { groupOf, isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf } from './machine.ts';
 import {
   limitProblems,
   lostProblems,
@@ -43,8 +43,9 @@ export function chooseMachines(group: Group): Choice {
   };
 }
 
-function failedMachines({ machines, removed, target }: Group): readonly Machine[] {
-  return [...machines.filter(hasFailedUpgrade), ...removed].filter((each) => revisionOf(each) === target);
+function failedMachines({ name, machines, removed, target }: Group): readonly Machine[] {
+  const own = removed.filter((each) => groupOf(each) === name);
+  return [...machines.filter(hasFailedUpgrade), ...own].filter((each) => revisionOf(each) === target);
 }
 
 /** Machines that do not answer count too, because a failed machine cannot report its failure while it reboots. */

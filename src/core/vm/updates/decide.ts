@@ -85,9 +85,8 @@ export function decideNamespace(machines: readonly Machine[], target: string, pa
   const [limits, recordedMs] = [mover.machines, rolloutStartMs(machines, target, nowMs)];
   const startMs = recordedMs ?? lastMs ?? nowMs;
   const isDue = (machine: Machine): boolean => pass.mayBegin && nowMs >= startMs + delayMsOf(machine, pass);
-  const common = { target, fleet, limits, isDue, isInstalled, isPaused, nowMs };
   const choices = Array.from(Map.groupBy(machines, groupOf), ([name, some]) =>
-    chooseMachines({ ...common, name, machines: some, removed: removed.filter((each) => groupOf(each) === name) }),
+    chooseMachines({ name, machines: some, removed, target, fleet, limits, isDue, isInstalled, isPaused, nowMs }),
   );
   const chosen = new Map(choices.flatMap((choice) => choice.chosen));
   const recording = recordedMs === undefined && !isPaused ? machines.filter((each) => revisionOf(each) !== target) : [];
