@@ -465,3 +465,8 @@ test('a workload with a Unicode line separator in a string is not rewritten', as
   const file = put('break.yaml', pod("\n  annotations: {a: 'b\u2028    c'}"));
   assert.match((await capture(['inject', ...image, file])).stderr, /hidden-line-break/);
 });
+
+test('a value with the tag !!binary is decoded, as by kubectl', async () => {
+  const file = put('secret.yaml', 'apiVersion: v1\nkind: Secret\ndata:\n  pw: !!binary |\n    YzJWamNtVjA=\n');
+  assert.match((await capture(['inject', ...image, '-o', 'yaml', file])).stdout, /pw: c2VjcmV0\n/);
+});

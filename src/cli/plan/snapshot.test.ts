@@ -348,9 +348,9 @@ test("a workload of an operator does not move by itself, because Krispr does not
 test('plan and status warn if the tag default hides the revision to which rollouts.yml goes back', async () => {
   const folder = mkdtempSync(join(cwd, 'default-'));
   const stdin = listText(...injectors, namespace('shop'), pod('shop/a', 'StatefulSet/a', '1-25-2'));
-  const warnings = async (revision: string, address: string): Promise<readonly boolean[]> => {
+  const warnings = async (revision: string, own: object): Promise<readonly boolean[]> => {
     writeFileSync(join(folder, 'rollouts.yml'), `production: {${revision}: 100}`);
-    const revisions = { default: { discoveryAddress: address }, '1-25-2': { discoveryAddress: 'istiod-1-25-2:15012' } };
+    const revisions = { default: own, '1-25-2': { discoveryAddress: 'istiod-1-25-2:15012' } };
     writeFileSync(join(folder, 'fairway.yml'), JSON.stringify({ revisions }));
     const snapshot = await capture(['snapshot', '--manifests', '-'], { cwd: folder, stdin });
     const results = [
@@ -359,9 +359,10 @@ test('plan and status warn if the tag default hides the revision to which rollou
     ];
     return results.map(({ stderr }) => stderr.includes('[revision-hidden]'));
   };
-  assert.deepEqual(await warnings('default', 'istiod:15012'), [true, true]);
-  assert.deepEqual(await warnings('default', 'istiod-1-25-2:15012'), [false, false]);
-  assert.deepEqual(await warnings('1-25-2', 'istiod:15012'), [false, false]);
+  assert.deepEqual(await warnings('default', { discoveryAddress: 'istiod:15012' }), [true, true]);
+  assert.deepEqual(await warnings('default', { proxyImage: 'proxyv2:1.24.5' }), [true, true]);
+  assert.deepEqual(await warnings('default', { discoveryAddress: 'istiod-1-25-2:15012' }), [false, false]);
+  assert.deepEqual(await warnings('1-25-2', { discoveryAddress: 'istiod:15012' }), [false, false]);
 });
 
 test('a namespace keeps its sidecars if its label is a tag with the name of a retired revision', async () => {

@@ -30,7 +30,7 @@ const automaticUse = {
 const ownDefaultUse = {
   by: "Fairway's injector",
   how: 'gives it to pods that name no revision',
-  remedy: 'install Fairway with another default revision, or with none',
+  remedy: 'install Fairway with another default revision',
 };
 
 /** Krispr and `hold` would take the revision for installed, because its injector outlasts its istiod. */

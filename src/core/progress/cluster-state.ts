@@ -2,7 +2,7 @@
 import { type Fleet, remutateAfterMs, unlabelledAction } from '../rollout/fleet/index.ts';
 import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
 import { type ClusterInventory, labelledRevision, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
-import { hiddenDefault, lostPodWarnings, unservedWarnings } from '../rollout/plan/index.ts';
+import { hiddenDefault, lostPodWarnings, tieProblems, unservedWarnings } from '../rollout/plan/index.ts';
 import { type Assignment, createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
 import { clockSkewMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
@@ -110,6 +110,7 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
   const following = new Map(withProxies.map(({ namespace }) => [namespace, resolve(namespace)]));
   const assignments = workloads.map(({ namespace }) => resolve(namespace));
   const problems = [
+    ...tieProblems(following),
     ...lostPodWarnings(workloads, resolve),
     ...unservedWarnings({ following, revisions }),
     ...hiddenDefault(assignments, resolveTag('default', revisions), cluster.fleet),

@@ -477,6 +477,12 @@ test('a workload that should leave a revision whose istiod is down gets a warnin
   assert.equal(alone?.hint, 'before you restart them, deploy them again');
 });
 
+test('a namespace with proxies is reported if two patterns tie for it, because it is not counted', () => {
+  const rollouts = parseRollouts('production: {a: 100}\n"sh.*": {a: 100}\n".*op": {a: 100}', { fleet: defaultFleet });
+  assert.ok(rollouts.kind === 'valid');
+  assert.equal(planWarnings({ ...clusterOf({}), rollouts: rollouts.value })[0]?.code, 'pattern-tie');
+});
+
 test('the last machines of a large group go back as fast as the first ones', () => {
   const expectedWith = (left: number) => {
     const group = { namespace: 'shop', workload: 'WorkloadGroup/vm' };

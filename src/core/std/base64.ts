@@ -14,3 +14,18 @@ export function base64(bytes: Uint8Array | readonly number[]): string {
   }
   return encoded;
 }
+
+/** Decodes bytes, and skips padding and all other characters outside the alphabet. */
+export function fromBase64(text: string): readonly number[] {
+  const bytes: number[] = [];
+  let [group, bits] = [0, 0];
+  for (const char of text.replace(/[^A-Za-z0-9+/]/g, '')) {
+    group = ((group << 6) | base64Alphabet.indexOf(char)) & 0xffffff;
+    bits += 6;
+    if (bits >= 8) {
+      bits -= 8;
+      bytes.push((group >> bits) & 0xff);
+    }
+  }
+  return bytes;
+}

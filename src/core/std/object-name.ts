@@ -4,6 +4,9 @@
 /** A DNS-1123 label: the name of a namespace or a revision. */
 export const dnsLabel = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 
+/** The value of a label, unless it is empty, or its name without a prefix. */
+export const labelValue = /^[A-Za-z0-9](?:[-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
+
 export const namespaceRule = 'lower-case letters, digits and dashes, at most 63, no dash at either end';
 export const objectRule = 'lower-case letters, digits, dashes and dots, at most 253, a letter or digit around each dot';
 

@@ -24,12 +24,16 @@ export type Coverage =
 
 export function coverageOf(namespace: string, labels: Labels, facts: CoverageFacts): Coverage {
   const { rules, hasKrispr, dryRuns } = facts;
-  if (rules?.labelsUnlabelled(namespace) !== true) {
+  const revision = rules?.revisionOf(namespace);
+  if (rules !== undefined && revision === undefined)
+    return {
+      kind: 'off',
+      remedy: 'give the namespace a revision in rollouts.yml, and do not exclude it in fairway.yml',
+    };
+  if (revision === undefined || rules?.labelsUnlabelled(namespace) !== true) {
     const setting = `admission: {unlabelled: {${namespace}: label}}`;
     return { kind: 'off', remedy: `let Krispr label pods that have no label: \`${setting}\` in fairway.yml` };
   }
-  const revision = rules.revisionOf(namespace);
-  if (revision === undefined) return { kind: 'off', remedy: 'give the namespace a revision in rollouts.yml' };
   if (!hasKrispr) return failing('install Krispr: `fairway admission manifests` prints its manifests');
   if (!assignsServed(namespace, facts))
     return failing(`install ${revision}, or choose another revision in rollouts.yml`);

@@ -57,7 +57,7 @@ function messageValue({ kind, name }: Field, data: JsonObject): Value {
   // Every field with a message is a pointer, so an unset one is false in a condition.
   if (kind.of === 'struct') return messageStruct(kind.type, isObject(value) ? value : null);
   if (kind.of !== 'list' && kind.of !== 'map' && kind.pointer) {
-    return new GoStruct(wrapperType, value === undefined ? null : { value });
+    return new GoStruct(wrapperOf(kind.of), value === undefined ? null : { value });
   }
   return valueOf(kind, value, messageStruct);
 }
@@ -71,15 +71,15 @@ function enumValue(numbers: ReadonlyMap<string, number>, value: JsonValue | unde
 }
 
 /** The wrapper messages of protobuf: BoolValue, Int32Value, Duration and others. */
-const wrapperType: StructType = {
+const wrapperOf = (scalar: string): StructType => ({
   name: '*wrapperspb.Value',
   field: (data, name) => (name === 'Value' ? { value: scalarValue(data['value'] as JsonValue) } : undefined),
   method: (data, name) => {
     return name === 'GetValue'
-      ? new GoFunction([], undefined, () => scalarValue((data?.['value'] ?? false) as JsonValue))
+      ? new GoFunction([], undefined, () => (data ? scalarValue(data['value'] as JsonValue) : zeroOf(scalar)))
       : undefined;
   },
-};
+});
 
 type MakeStruct = (type: Type, data: JsonObject | null) => GoStruct;
 

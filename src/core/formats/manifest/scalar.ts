@@ -2,7 +2,9 @@
 // quoted if YAML 1.1 or 1.2 would resolve them differently. Numbers are never rounded: integers that a double cannot
 // represent become a bigint.
 import { CHOMPING_MODE, getScalarValue, SCALAR_STYLE, type ScalarEvent } from 'js-yaml';
+import { fromBase64 } from '../../std/base64.ts';
 import { resolveExact } from '../../std/plain-scalar.ts';
+import { decodeUtf8 } from '../../std/utf8.ts';
 import { type ByteString, columnAt, fromByteString, toByteString } from './bytes.ts';
 import { endOf, kindOf, kinds, sliceOf, startOf, type Tape, tagOf } from './tape.ts';
 
@@ -37,7 +39,9 @@ export function scalarText(tape: Tape, node: number): string {
 export function scalarValue(tape: Tape, node: number): Value {
   const kind = kindOf(tape, node);
   const tag = tagOf(tape, node);
-  if (tag !== -1 && sliceOf(tape, tag, startOf(tape, node)).startsWith('!!str')) return scalarText(tape, node);
+  const tagText = tag === -1 ? '' : sliceOf(tape, tag, startOf(tape, node));
+  if (tagText.startsWith('!!str')) return scalarText(tape, node);
+  if (tagText.startsWith('!!binary')) return decodeUtf8(fromBase64(scalarText(tape, node)));
   if (kind === kinds.empty) return null;
   return kind === kinds.plain ? resolvePlain(scalarText(tape, node)) : scalarText(tape, node);
 }

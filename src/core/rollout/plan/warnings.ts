@@ -42,7 +42,7 @@ interface Findings {
 export function warningsOf(findings: Findings): readonly Problem[] {
   const { file } = findings.to.rollouts;
   const ofTheFile = [
-    ...ties(findings.resolved),
+    ...tieProblems(findings.resolved),
     ...needlessMoves(findings.needless),
     ...(findings.wayBack ?? []),
     ...findings.removedVersions,
@@ -64,7 +64,7 @@ export function warningsOf(findings: Findings): readonly Problem[] {
   ];
 }
 
-function ties(resolved: ReadonlyMap<string, Assignment>): Problem[] {
+export function tieProblems(resolved: ReadonlyMap<string, Assignment>): Problem[] {
   return [...resolved.values()].flatMap((one) => {
     if (one.kind !== 'tie') return [];
     const both = one.buckets.map((bucket) => JSON.stringify(bucket)).join(' and ');

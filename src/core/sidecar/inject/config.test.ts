@@ -20,6 +20,7 @@ for (const [term, count] of [
   ['operator: NotIn, values: [b]', 1],
   ['operator: Exists, values: [b]', 0],
   ['operator: NotIn', 0],
+  ['operator: NotIn, values: [b*]', 0],
 ] as const)
   test(`a selector with ${term} is ${count === 0 ? 'ignored' : 'used'}`, () => {
     assert.equal(parsed(`neverInjectSelector: [{matchExpressions: [{key: a, ${term}}]}]`).neverInject.length, count);

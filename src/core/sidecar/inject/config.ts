@@ -16,6 +16,7 @@ import {
   textAt,
   valueAt,
 } from '../../std/json.ts';
+import { labelValue } from '../../std/object-name.ts';
 import { type InjectionPolicy, type Selector, textMap, workloadSelector } from '../../workload/index.ts';
 import { InjectError } from './error.ts';
 import { injectionFunctions } from './functions.ts';
@@ -116,12 +117,13 @@ function textsIn(value: JsonValue | undefined, fallback: readonly string[]): rea
   return value.filter((item) => typeof item === 'string');
 }
 
-/** istiod ignores a selector in which `Exists` has values, or `NotIn` has none. It reads values without quotes as strings. */
+/** istiod ignores a selector in which `Exists` has values, `NotIn` has none, or a value is not a label's. It reads values without quotes as strings. */
 function selectorsIn(value: JsonValue | undefined): readonly Selector[] {
   const isValid = (term: JsonObject): boolean => {
     const needsValues = ['In', 'NotIn'].includes(textAt(term, 'operator') ?? '');
-    const hasValues = asList(term['values']).length > 0;
-    return needsValues === hasValues;
+    const values = asList(term['values']);
+    const isInvalid = values.some((each) => typeof each === 'string' && each !== '' && !labelValue.test(each));
+    return needsValues === values.length > 0 && !isInvalid;
   };
   const selectors = Array.isArray(value) ? value.filter(isObject) : [];
   return selectors

@@ -1,6 +1,6 @@
 // sprig's functions for strings.
 
-import { base64, base64Alphabet } from '../../../std/base64.ts';
+import { base64, base64Alphabet, fromBase64 } from '../../../std/base64.ts';
 import { compareCodePoints } from '../../../std/order.ts';
 import { sha256Hex } from '../../../std/sha256.ts';
 import { decodeUtf8 } from '../../../std/utf8.ts';
@@ -223,17 +223,7 @@ function unbase64(encoded: string): string {
   const bad = Array.from(body).findIndex((char) => !base64Alphabet.includes(char));
   if (bad >= 0 || clean.length % 4 !== 0)
     return `illegal base64 data at input byte ${bad >= 0 ? bad : Math.floor(clean.length / 4) * 4}`;
-  const bytes: number[] = [];
-  let [group, bits] = [0, 0];
-  for (const char of body) {
-    group = ((group << 6) | base64Alphabet.indexOf(char)) & 0xffffff;
-    bits += 6;
-    if (bits >= 8) {
-      bits -= 8;
-      bytes.push((group >> bits) & 0xff);
-    }
-  }
-  return decodeUtf8(bytes);
+  return decodeUtf8(fromBase64(body));
 }
 
 function adler32(s: string): string {

@@ -1,7 +1,7 @@
 // Checks ports and qualified names (of conditions and scheduling gates), as the API server does.
 
 import type { Problem } from '../../../std/errors.ts';
-import { isObjectName } from '../../../std/object-name.ts';
+import { isObjectName, labelValue } from '../../../std/object-name.ts';
 import { invalid, required } from './field.ts';
 
 /** A port by number (1–65535) or by the name of a container's port. */
@@ -28,9 +28,8 @@ export function qualifiedNameProblems(path: string, value: string): readonly Pro
   const slash = value.indexOf('/');
   const prefix = slash === -1 ? undefined : value.slice(0, slash);
   const name = value.slice(slash + 1);
-  const label = /^[A-Za-z0-9](?:[-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
   return [
-    ...(label.test(name)
+    ...(labelValue.test(name)
       ? []
       : [
           invalid(

@@ -87,6 +87,7 @@ test('the getters of a message work in templates, even if it is nil', () => {
   const text =
     '{{ .c.InterceptionMode }} {{ .c.HoldApplicationUntilProxyStarts.GetValue }} {{ .c.GetTracing.GetTlsSettings.GetCaCertificates }}| {{ .c.StatusPort }} {{ .c.InterceptionMode.String }}';
   assert.equal(render(text, { c: config }), 'TPROXY true | 15020 TPROXY');
+  assert.equal(render('{{ .c.GetConcurrency.GetValue }}', { c: config }), '0');
 });
 
 test('mesh configuration: fields are replaced, metadata is merged, and PROXY_CONFIG omits defaults', () => {
