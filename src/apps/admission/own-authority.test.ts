@@ -68,14 +68,18 @@ function replicas(...names: readonly string[]) {
   });
   let nowMs = Date.UTC(2026, 10, 30);
   let reads = 0;
-  const unserved = new Set<string>();
+  const [unserved, readOnly] = [new Set<string>(), new Set<string>()];
   const runs = async (count: number): Promise<void> => {
     const expected = reads + count + 1;
     await until(() => reads >= expected);
   };
   const warnings: object[] = [];
   const answer = (request: ClusterRequest): ClusterResponse => {
-    if (request.path.endsWith('/forbidden')) return { status: 403, body: {} };
+    if (
+      request.path.endsWith('/forbidden') ||
+      (request.method === 'PUT' && readOnly.has(request.path.split('/').at(-1) ?? ''))
+    )
+      return { status: 403, body: {} };
     if (request.path.endsWith('/secrets/fairway-admission-ca') && request.method === 'GET') reads++;
     return objects.answer(request);
   };
@@ -107,6 +111,7 @@ function replicas(...names: readonly string[]) {
   };
   return {
     unserved,
+    readOnly,
     kept: objects,
     all: names.map((name) => start(name)),
     start,
@@ -165,6 +170,19 @@ describe('the authority', () => {
     });
     await until(() => webhooksOf(kept)[0]?.clientConfig.caBundle !== 'wrong');
     assert.equal(bundle(kept).length, 1);
+  });
+
+  test('a leader that cannot write the Secret serves the stored certificate, and restores the caBundle', async () => {
+    const { all, start, kept, readOnly, advance, warnings } = replicas('a');
+    const before = await all[0]?.certificate();
+    await all[0]?.stop();
+    readOnly.add('fairway-admission-ca');
+    advance(45 * minute);
+    kept.put(configurationPath, { webhooks: [{ name: 'krispr.fairway.dev', clientConfig: { service } }] });
+    const leader = start('b');
+    await until(() => bundle(kept).length === 1);
+    assert.deepEqual(await leader.certificate(), before);
+    assert.match(JSON.stringify(warnings), /writing the Secret: HTTP 403/);
   });
 
   test('after a new install, the caBundle is there before a replica serves, although the old Lease is held', async () => {

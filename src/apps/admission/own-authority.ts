@@ -52,13 +52,20 @@ export function startAuthority(options: AuthorityOptions): OwnAuthority {
   const [isSettled, active] = [followRollout(options), new Set<string>()];
   /** Undefined before the first check. */
   let problems: readonly string[] | undefined;
+  const warn = (error: unknown): void => log.warn({ error: String(error) }, 'cannot update the certificate authority');
   const run = async (): Promise<void> => {
     const { certificates: stored, version } = await readSecret(cluster, secret);
     let certificates = stored;
     if (await elector.renew()) {
       const isNextTrusted = problems?.length === 0;
       certificates = await performSteps(stored, isNextTrusted, options);
-      if (certificates !== stored) await writeSecret(cluster, secret, { certificates, version });
+      if (certificates !== stored)
+        await writeSecret(cluster, secret, { certificates, version }).catch((error: unknown) => {
+          // The stored certificate is usually valid for days, so the leader still serves it and keeps its roots trusted.
+          if (stored.leaf === undefined) throw error;
+          warn(error);
+          certificates = stored;
+        });
       problems = await writeRoots(certificates, problems, { ...options, active, isSettled: await isSettled() });
     } else {
       problems = undefined;
@@ -69,9 +76,7 @@ export function startAuthority(options: AuthorityOptions): OwnAuthority {
     leaf = certificates.leaf ?? leaf;
     if (leaf !== undefined) first.resolve();
   };
-  const loop = startLoop(run, { intervalMs }, (error) =>
-    log.warn({ error: String(error) }, 'cannot update the certificate authority'),
-  );
+  const loop = startLoop(run, { intervalMs }, warn);
   return {
     certificate: async () => {
       await first.promise;

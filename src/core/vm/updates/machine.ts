@@ -54,16 +54,21 @@ export const isUpdating = ({ tags }: CloudMachine): boolean => (tags[tagKeys.upd
 /** The part of fairway.yml that gives revisions their versions. */
 export type Versions = Pick<Fleet, 'revisions'> | undefined;
 
-/** Returns a test of whether a machine had the target before, or runs a higher version. It compares each revision once. */
+/** Returns a test of whether a machine runs a higher version than the target, or else had it before and runs no lower one. It compares each revision once. */
 export function rollbackTest(target: string, fleet: Versions): (machine: Reporting) => boolean {
-  const known = new Map<string, boolean>();
+  const known = new Map<string, Readonly<Record<'isLower' | 'isHigher', boolean>>>();
   return (machine) => {
     const revision = presentRevision(machine);
     if (revision === target && revisionOf(machine) !== target && updateOf(machine) !== 'none') return true;
     // Its tag must not lead to the bad revision when the pin is removed.
     if (updateOf(machine) === 'pinned' && isLowerVersion(target, revisionOf(machine), fleet)) return true;
-    if (!known.has(revision)) known.set(revision, isLowerVersion(target, revision, fleet));
-    return known.get(revision) === true || machine.tags[tagKeys.previous] === target;
+    const order = known.get(revision) ?? {
+      isLower: isLowerVersion(target, revision, fleet),
+      isHigher: isLowerVersion(revision, target, fleet),
+    };
+    known.set(revision, order);
+    // A name such as `default` or `blue` can be used again for a higher version.
+    return order.isLower || (machine.tags[tagKeys.previous] === target && !order.isHigher);
   };
 }
 
