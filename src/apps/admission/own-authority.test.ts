@@ -185,6 +185,17 @@ describe('the authority', () => {
     assert.match(JSON.stringify(warnings), /writing the Secret: HTTP 403/);
   });
 
+  test('a leader that can neither read the root nor write the Secret leaves the caBundle as it is', async () => {
+    const { all, kept, readOnly, runs } = replicas('a');
+    await all[0]?.certificate();
+    readOnly.add('fairway-admission-ca');
+    const path = '/api/v1/namespaces/fairway-system/secrets/fairway-admission-ca';
+    const secret = kept.get(path) ?? {};
+    kept.put(path, { ...secret, data: { ...(secret['data'] as object), 'root.crt': '' } });
+    await runs(2);
+    assert.equal(bundle(kept).length, 1);
+  });
+
   test('after a new install, the caBundle is there before a replica serves, although the old Lease is held', async () => {
     const { kept, all, start } = replicas('a');
     await all[0]?.certificate();

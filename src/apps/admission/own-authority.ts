@@ -62,7 +62,7 @@ export function startAuthority(options: AuthorityOptions): OwnAuthority {
       if (certificates !== stored)
         await writeSecret(cluster, secret, { certificates, version }).catch((error: unknown) => {
           // The stored certificate is usually valid for days, so the leader still serves it and keeps its roots trusted.
-          if (stored.leaf === undefined) throw error;
+          if (stored.leaf === undefined || stored.root === undefined) throw error;
           warn(error);
           certificates = stored;
         });

@@ -17,23 +17,19 @@ export interface CoverageFacts {
   readonly dryRuns: ReadonlyMap<string, DryRun>;
 }
 
-/** `off`: fairway.yml does not request these labels. `untried`: only the dry run is missing. */
+/** `off`: the rules do not request these labels. `untried`: only the dry run is missing. */
 export type Coverage =
   | { readonly kind: 'covered' }
   | { readonly kind: 'off' | 'untried' | 'failing'; readonly remedy: string };
 
 export function coverageOf(namespace: string, labels: Labels, facts: CoverageFacts): Coverage {
   const { rules, hasKrispr, dryRuns } = facts;
-  const revision = rules?.revisionOf(namespace);
-  if (rules !== undefined && revision === undefined)
-    return {
-      kind: 'off',
-      remedy: 'give the namespace a revision in rollouts.yml, and do not exclude it in fairway.yml',
-    };
-  if (revision === undefined || rules?.labelsUnlabelled(namespace) !== true) {
-    const setting = `admission: {unlabelled: {${namespace}: label}}`;
-    return { kind: 'off', remedy: `let Krispr label pods that have no label: \`${setting}\` in fairway.yml` };
-  }
+  const setting = `admission: {unlabelled: {${namespace}: label}}`;
+  const unrequested = off(`let Krispr label pods that have no label: \`${setting}\` in fairway.yml`);
+  if (rules === undefined) return unrequested;
+  const revision = rules.revisionOf(namespace);
+  if (revision === undefined) return off('give the namespace a revision in rollouts.yml, and do not exclude it');
+  if (!rules.labelsUnlabelled(namespace)) return unrequested;
   if (!hasKrispr) return failing('install Krispr: `fairway admission manifests` prints its manifests');
   if (!assignsServed(namespace, facts))
     return failing(`install ${revision}, or choose another revision in rollouts.yml`);
@@ -54,4 +50,8 @@ function checkDryRun(dryRun: DryRun | undefined, revision: string): Coverage {
 
 function failing(remedy: string): Coverage {
   return { kind: 'failing', remedy };
+}
+
+function off(remedy: string): Coverage {
+  return { kind: 'off', remedy };
 }

@@ -56,7 +56,7 @@ export function stayingRefusal(pod: Pod, revision: string): Refusal | undefined 
   return {
     because:
       'its next proxy would have to stay, but could not renew its certificate beside the proxies of earlier moves',
-    hint: 'replace the pod, or first finish its last move, which a hold prevents',
+    hint: 'replace the pod, or release any hold and finish its last move first',
   };
 }
 

@@ -1,7 +1,16 @@
 // Chooses the machines of one workload group whose updates begin now.
 import { chooseFirstRevisions, isNew, isStarting, isTargetProven, mayBeLaunching } from './first-revision.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
-import { groupOf, isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf } from './machine.ts';
+import {
+  groupOf,
+  isOverdue,
+  isUpdating,
+  type Machine,
+  revisionOf,
+  rollbackTest,
+  updateOf,
+  updateStartOf,
+} from './machine.ts';
 import {
   limitProblems,
   lostProblems,
@@ -43,8 +52,10 @@ export function chooseMachines(group: Group): Choice {
   };
 }
 
+/** A machine that shuts down is unhealthy too. So removed machines count only until an update of the group has succeeded. */
 function failedMachines({ name, machines, removed, target }: Group): readonly Machine[] {
-  const own = removed.filter((each) => groupOf(each) === name);
+  const hasWorked = machines.some((each) => each.isHealthy && !isUpdating(each) && revisionOf(each) === target);
+  const own = hasWorked ? [] : removed.filter((each) => groupOf(each) === name);
   return [...machines.filter(hasFailedUpgrade), ...own].filter((each) => revisionOf(each) === target);
 }
 
@@ -86,19 +97,34 @@ function chooseRollbacks(candidates: readonly Machine[], group: Group): readonly
   return [...candidates.filter((each) => !serves(each)), ...withinLimit(candidates.filter(serves), counted, group)];
 }
 
-/** The updates of unavailable machines are limited too, because a machine without a WorkloadEntry, or with an unconfirmed update, may still serve. */
+/** Unhealthy machines are unavailable already. Their updates are limited too, because a machine without a WorkloadEntry may still serve. */
 function chooseUpgrades(candidates: readonly Machine[], group: Group): readonly Machine[] {
   if (candidates.length === 0) return [];
   const unavailable = group.machines.filter(isUnavailable);
   const unhealthy = candidates.filter((each) => !each.isHealthy && !isUpdating(each));
-  const updating = unavailable.filter(isUpdating);
   const unfinished = candidates.filter((each) => isUnavailable(each) && isUpdating(each));
-  const begun = updating.filter((each) => revisionOf(each) === group.target);
   return [
-    ...withinLimit(unfinished, begun, group),
-    ...withinLimit(unhealthy, updating, group),
+    ...chooseUnfinished(unfinished, group),
+    ...withinLimit(unhealthy, unavailable.filter(isUpdating), group),
     ...withinLimit(candidates.filter(isAvailable), unavailable, group),
   ];
+}
+
+/**
+ * Machines whose last update has not ended may still serve, for example if the mover cannot reach mxagent. So their number is limited.
+ * The unhealthy ones follow at once when the target works on a machine, because it may repair them.
+ */
+function chooseUnfinished(candidates: readonly Machine[], group: Group): readonly Machine[] {
+  const isDead = (each: Machine): boolean =>
+    !updateStartOf(each).wasHealthy && !each.isHealthy && updateOf(each) === 'silent' && isOverdue(each, group.nowMs);
+  const begun = group.machines.filter(
+    (each) => revisionOf(each) === group.target && isUpdating(each) && isUnavailable(each) && !isDead(each),
+  );
+  const isProven = isTargetProven(group);
+  const { now = [], limited = [] } = Object.groupBy(candidates, (each) =>
+    isProven && !each.isHealthy ? 'now' : 'limited',
+  );
+  return [...now, ...withinLimit(limited, begun, group)];
 }
 
 const hasFailedUpgrade = (machine: Machine): boolean => updateOf(machine) === 'failed' && !hasFailedRollback(machine);

@@ -38,6 +38,8 @@ const states = {
   misnamed: { report: { isIdle: false, serving: '1-0', downloadError: 'HTTP 404' } },
   switching: { isHealthy: false, tags: tagged('1-2', 1), report: { isIdle: false } },
   silent: { tags: tagged('1-2', 60) },
+  dead: { isHealthy: false, tags: { ...tagged('1-2'), [tagKeys.updating]: '2026-01-04T20:00:00.000Z unhealthy' } },
+  upToDate: { tags: tagged('1-2') },
   unconfirmed: { tags: tagged('1-1', 60) },
   unconfirmedAhead: { tags: tagged('1-3', 60) },
   misaddressed: { isHealthy: false, tags: tagged('1-1', 1), report: { isIdle: true, serving: '1-1' } },
@@ -172,6 +174,14 @@ const cases: readonly (readonly [
   ['nor do they follow one that stays unconfirmed', ['silent', 'unconfirmed'], {}, '', bothStuck],
   ['nor do they all go back', ['unconfirmedAhead', 'unconfirmedAhead'], {}, '0', bothStuck],
   ['machines that never got healthy do not all begin', ['misaddressed', 'misaddressed'], {}, '0', 'group-limit'],
+  ['they all begin if the revision works', ['arrived', 'misaddressed', 'misaddressed'], {}, '1,2', 'group-limit'],
+  [
+    'a machine that was dead before does not block them',
+    ['dead', 'misaddressed'],
+    {},
+    '1',
+    'machine-stuck,group-limit',
+  ],
   ['a new machine gets a revision during a rollback', ['booted', 'ahead'], {}, '0,1', ''],
   ['a machine whose tags were rejected does not block others', ['rejected', 'old'], {}, '1', ''],
   ['a rollback of a group without healthy entries is reported', ['aheadDown', 'aheadDown'], {}, '0,1', 'machine-group'],
@@ -185,6 +195,13 @@ for (const [what, names, mover, begun, codes] of cases)
     const ids = changes.filter(({ kind }) => kind === 'begin').map(({ machine }) => machine.id);
     assert.deepEqual([ids.join(), problems.map(({ code }) => code).join()], [begun, codes]);
   });
+
+test('removed machines stop their group only until an update has succeeded', () => {
+  const rules = { ...usual, removed: machinesOf(['justBroken', 'justBroken']) };
+  const hintOf = (...names: readonly State[]) => decideUpdates(machinesOf(names), rules, nowMs).problems[0]?.hint;
+  assert.match(hintOf('old') ?? '', /restart of the mover/);
+  assert.deepEqual([hintOf('old', 'upToDate'), hintOf('otherGroup')], [undefined, undefined]);
+});
 
 test('an update that does not end is reported with the error of its download', () => {
   const report = parseReport('{"isIdle": false, "downloadError": "no artifact"}');

@@ -54,21 +54,21 @@ export const isUpdating = ({ tags }: CloudMachine): boolean => (tags[tagKeys.upd
 /** The part of fairway.yml that gives revisions their versions. */
 export type Versions = Pick<Fleet, 'revisions'> | undefined;
 
-/** Returns a test of whether a machine runs a higher version than the target, or else had it before and runs no lower one. It compares each revision once. */
+/** Returns a test of whether the target is a rollback for a machine. A lower version is one. So is the previous revision, unless its version is higher. */
 export function rollbackTest(target: string, fleet: Versions): (machine: Reporting) => boolean {
-  const known = new Map<string, Readonly<Record<'isLower' | 'isHigher', boolean>>>();
+  const known = new Map<string, Readonly<Record<'isDown' | 'isUp', boolean>>>();
   return (machine) => {
     const revision = presentRevision(machine);
     if (revision === target && revisionOf(machine) !== target && updateOf(machine) !== 'none') return true;
     // Its tag must not lead to the bad revision when the pin is removed.
     if (updateOf(machine) === 'pinned' && isLowerVersion(target, revisionOf(machine), fleet)) return true;
-    const order = known.get(revision) ?? {
-      isLower: isLowerVersion(target, revision, fleet),
-      isHigher: isLowerVersion(revision, target, fleet),
+    const step = known.get(revision) ?? {
+      isDown: isLowerVersion(target, revision, fleet),
+      isUp: isLowerVersion(revision, target, fleet),
     };
-    known.set(revision, order);
+    known.set(revision, step);
     // A name such as `default` or `blue` can be used again for a higher version.
-    return order.isLower || (machine.tags[tagKeys.previous] === target && !order.isHigher);
+    return step.isDown || (machine.tags[tagKeys.previous] === target && !step.isUp);
   };
 }
 

@@ -62,9 +62,12 @@ export function lostProblems({ name }: Group, pending: readonly Machine[]): read
   }));
 }
 
-export function stopped({ name, target }: Group, failed: readonly Machine[]): UpdateProblem {
+export function stopped({ name, target, removed }: Group, failed: readonly Machine[]): UpdateProblem {
   const message = `no further update begins, because ${target} has failed on ${namesOf(failed)}`;
-  const hint = 'go back in rollouts.yml, or raise mover.machines.stopAfterFailures in fairway.yml';
+  const forget = failed.some((each) => removed.includes(each))
+    ? '. A restart of the mover forgets removed machines'
+    : '';
+  const hint = `go back in rollouts.yml, or raise mover.machines.stopAfterFailures in fairway.yml${forget}`;
   return { code: 'group-stopped', severity: 'error', path: name, stuckGroup: name, message, hint };
 }
 
