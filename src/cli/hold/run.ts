@@ -60,6 +60,8 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
     writeLine(io.stdout, 'If the mover is on in this cluster, it moves the running pods now.');
     const move = withAccess(`fairway move -n ${namespace}`, flags);
     writeLine(io.stdout, `Otherwise run \`${move}\`${isFollowed ? ', or restart them' : ''}.`);
+    if (warning !== undefined)
+      writeLine(io.stdout, `If the namespace is excluded, both ignore the hold: add --to ${revision}.`);
     writeLine(io.stdout, `To end the hold early: ${withAccess(releaseCommand(namespace), flags)}`);
   });
 }

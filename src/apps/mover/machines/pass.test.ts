@@ -172,25 +172,32 @@ test('a roll-out keeps its start when all machines are replaced', async () => {
   assert.equal(vm.tags[tagKeys.rollout], start);
 });
 
-test('a group stops if the cloud replaces the machines that an upgrade breaks, until its revision changes', async () => {
-  const simulation = new Simulation(4);
-  simulation.hasFaults = false;
-  const fresh = { ...simulation.vms[0]?.tags };
-  let [nowMs, replaced] = [0, 0];
-  const context = { ...simulation.context(async (perform) => perform()), nowMs: () => nowMs };
-  const memory = { rejected: new Set<string>() };
-  const pass = async (): Promise<readonly string[]> => {
-    nowMs += 60_000;
-    for (const vm of simulation.vms) {
-      if (!vm.isHealthy) Object.assign(vm, { id: `new-${++replaced}`, address: `new-${replaced}`, tags: fresh });
-      vm.serving = vm.tags[tagKeys.revision] ?? '';
-      vm.isHealthy = vm.serving !== '1-2';
-    }
-    return (await runPass(context, new AbortController().signal, memory)).map(({ code }) => code);
-  };
-  for (let i = 0; i < 20; i++) await pass();
-  assert.deepEqual([replaced, await pass()], [2, ['group-stopped']]);
-  simulation.target = '1-3';
-  for (let i = 0; i < 20; i++) await pass();
-  assert.deepEqual(new Set(simulation.vms.map(({ serving }) => serving)), new Set(['1-3']));
-});
+for (const [what, bad, isRenamed, broken, code] of [
+  ['an upgrade', '1-2', true, 2, 'group-stopped'],
+  ['an upgrade, and keeps their names', '1-2', false, 2, 'group-stopped'],
+  ['a rollback', '1-0', true, 1, 'group-limit'],
+] as const)
+  test(`a group stops until its revision changes if the cloud replaces the machines that are broken by ${what}`, async () => {
+    const simulation = Object.assign(new Simulation(4), { hasFaults: false, target: bad as string });
+    // With a tag, a new machine would be healthy before its rollback.
+    const fresh = { ...simulation.vms[0]?.tags, ...(bad === '1-0' && { [tagKeys.revision]: '' }) };
+    let [nowMs, count] = [0, 0];
+    const context = { ...simulation.context(async (perform) => perform()), nowMs: () => nowMs };
+    const memory = { rejected: new Set<string>() };
+    const pass = async (): Promise<readonly string[]> => {
+      nowMs += 60_000;
+      for (const vm of simulation.vms) {
+        const [id, wasHealthy] = [isRenamed ? `${vm.id}+` : vm.id, vm.isHealthy];
+        if (vm.serving === bad) Object.assign(vm, { id, address: id, tags: fresh });
+        vm.serving = vm.tags[tagKeys.revision] ?? '';
+        vm.isHealthy = ![bad, ''].includes(vm.serving);
+        if (wasHealthy && !vm.isHealthy) count++;
+      }
+      return (await runPass(context, new AbortController().signal, memory)).map((each) => each.code);
+    };
+    for (let i = 0; i < 20; i++) await pass();
+    assert.deepEqual([count, await pass()], [broken, [code]]);
+    simulation.target = '1-3';
+    for (let i = 0; i < 20; i++) await pass();
+    assert.deepEqual(new Set(simulation.vms.map(({ serving }) => serving)), new Set(['1-3']));
+  });

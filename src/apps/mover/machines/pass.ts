@@ -3,7 +3,7 @@ import type { MachineState } from '../../../core/progress/index.ts';
 import { connectedRevision } from '../../../core/rollout/inventory/index.ts';
 import type { HostReport } from '../../../core/vm/host/index.ts';
 import {
-  brokenMachines,
+  type BrokenMachines,
   type CloudMachine,
   decideUpdates,
   entryFinder,
@@ -12,8 +12,8 @@ import {
   isUpdating,
   type Machine,
   machineWaves,
+  rememberBroken,
   rememberStarts,
-  removedMachines,
   revisionOf,
   type Starts,
   startFinder,
@@ -48,7 +48,7 @@ export interface PassMemory {
   /** The machines whose last change the cloud has rejected, the oldest rejection first. */
   readonly rejected: Set<string>;
   starts?: Starts;
-  broken?: readonly Machine[];
+  broken?: BrokenMachines;
 }
 
 /** After a rejection, another machine goes first. After a time-out, the same one does: two writes could exceed `maxUnavailable`. */
@@ -72,14 +72,13 @@ export async function runPass(
   leadership: AbortSignal,
   memory: PassMemory = { rejected: new Set() },
 ): Promise<readonly UpdateProblem[]> {
-  const { rejected, starts = new Map(), broken = [] } = memory;
+  const { rejected, starts = new Map() } = memory;
   const rules = { ...(await context.readRules()), lastStartMs: startFinder(starts) };
   const turns = new Map(Array.from(rejected, (id, i) => [id, i + 1]));
   const machines = (await observeMachines(context, rules)).map((each) => ({ ...each, rejection: turns.get(each.id) }));
   const observedMs = context.nowMs();
-  const removed = removedMachines(broken, machines);
-  memory.broken = brokenMachines([...removed, ...machines], rules.targetOf);
-  const { changes, problems } = decideUpdates(machines, { ...rules, removed }, observedMs);
+  memory.broken = rememberBroken(memory.broken, machines, rules.targetOf);
+  const { changes, problems } = decideUpdates(machines, { ...rules, removed: memory.broken.removed }, observedMs);
   const waves = machineWaves(machines, rules, observedMs);
   memory.starts = rememberStarts(starts, waves, rules);
   context.onFound?.({ machineWaves: waves });

@@ -1,16 +1,7 @@
 // Chooses the machines of one workload group whose updates begin now.
 import { chooseFirstRevisions, isNew, isStarting, isTargetProven, mayBeLaunching } from './first-revision.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
-import {
-  groupOf,
-  isOverdue,
-  isUpdating,
-  type Machine,
-  revisionOf,
-  rollbackTest,
-  updateOf,
-  updateStartOf,
-} from './machine.ts';
+import { isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf, updateStartOf } from './machine.ts';
 import {
   limitProblems,
   lostProblems,
@@ -19,6 +10,7 @@ import {
   stopped,
   type UpdateProblem,
 } from './problems.ts';
+import { removedIn } from './removed.ts';
 import { awaitsRetryTag, hasFailedRollback } from './retry.ts';
 
 export interface Choice {
@@ -52,11 +44,9 @@ export function chooseMachines(group: Group): Choice {
   };
 }
 
-/** A machine that shuts down is unhealthy too. So removed machines count only until an update of the group has succeeded. */
-function failedMachines({ name, machines, removed, target }: Group): readonly Machine[] {
-  const hasWorked = machines.some((each) => each.isHealthy && !isUpdating(each) && revisionOf(each) === target);
-  const own = hasWorked ? [] : removed.filter((each) => groupOf(each) === name);
-  return [...machines.filter(hasFailedUpgrade), ...own].filter((each) => revisionOf(each) === target);
+function failedMachines(group: Group): readonly Machine[] {
+  const present = group.machines.filter((each) => revisionOf(each) === group.target && hasFailedUpgrade(each));
+  return [...present, ...removedIn(group, 'upgrade')];
 }
 
 /** Machines that do not answer count too, because a failed machine cannot report its failure while it reboots. */
@@ -94,7 +84,10 @@ function chooseRollbacks(candidates: readonly Machine[], group: Group): readonly
   // A machine whose update was never confirmed still serves.
   const serves = (each: Machine): boolean =>
     isAvailable(each) || (each.isHealthy && updateOf(each) === 'silent' && isOverdue(each, group.nowMs));
-  return [...candidates.filter((each) => !serves(each)), ...withinLimit(candidates.filter(serves), counted, group)];
+  return [
+    ...candidates.filter((each) => !serves(each)),
+    ...withinLimit(candidates.filter(serves), [...counted, ...removedIn(group, 'rollback')], group),
+  ];
 }
 
 /** Unhealthy machines are unavailable already. Their updates are limited too, because a machine without a WorkloadEntry may still serve. */

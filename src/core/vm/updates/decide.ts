@@ -31,7 +31,7 @@ export interface UpdateRules {
   readonly fleet?: Versions;
   /** The start of a roll-out as the last pass saw it. All machines with that time in their tags may have been replaced since. */
   readonly lastStartMs?: (namespace: string, target: string) => number | undefined;
-  /** Machines that an upgrade has broken, and that no longer exist. They count as failures of their group. */
+  /** Machines that the change to their namespace's revision has broken, and that no longer exist. */
   readonly removed?: readonly Machine[];
   /** Whether the Mesh is paused. Then only new machines get a revision. */
   readonly isPaused?: boolean;

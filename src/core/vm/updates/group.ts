@@ -7,7 +7,7 @@ export interface Group {
   readonly name: string;
   /** In the order of their updates. */
   readonly machines: readonly Machine[];
-  /** Machines of all groups that an upgrade has broken, and that no longer exist. */
+  /** Machines of all groups that an update has broken, and that no longer exist. */
   readonly removed: readonly Machine[];
   readonly target: string;
   readonly fleet: Versions;

@@ -18,5 +18,5 @@ export {
   type WorkloadEntry,
 } from './machine.ts';
 export type { UpdateProblem } from './problems.ts';
-export { brokenMachines, removedMachines } from './removed.ts';
+export { type BrokenMachines, rememberBroken } from './removed.ts';
 export { machineWaves, rememberStarts, type Starts, startFinder } from './waves.ts';

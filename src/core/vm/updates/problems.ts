@@ -3,6 +3,7 @@ import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
 import { isOverdue, isUpdating, type Machine, revisionOf, tagKeys, type UpdateState, updateOf } from './machine.ts';
+import { removedIn } from './removed.ts';
 import { hasFailedRollback } from './retry.ts';
 
 export interface UpdateProblem extends Problem {
@@ -62,12 +63,10 @@ export function lostProblems({ name }: Group, pending: readonly Machine[]): read
   }));
 }
 
-export function stopped({ name, target, removed }: Group, failed: readonly Machine[]): UpdateProblem {
+export function stopped(group: Group, failed: readonly Machine[]): UpdateProblem {
+  const { name, target } = group;
   const message = `no further update begins, because ${target} has failed on ${namesOf(failed)}`;
-  const forget = failed.some((each) => removed.includes(each))
-    ? '. A restart of the mover forgets removed machines'
-    : '';
-  const hint = `go back in rollouts.yml, or raise mover.machines.stopAfterFailures in fairway.yml${forget}`;
+  const hint = `go back in rollouts.yml, or raise mover.machines.stopAfterFailures in fairway.yml${forgetHint(group, failed)}`;
   return { code: 'group-stopped', severity: 'error', path: name, stuckGroup: name, message, hint };
 }
 
@@ -99,12 +98,16 @@ export function rollbackProblems(group: Group, back: readonly Machine[]): readon
 function rollbackHealthProblems(group: Group, back: readonly Machine[]): readonly UpdateProblem[] {
   if (back.length > 0 && !group.machines.some(({ isHealthy }) => isHealthy)) return [withoutEntries(group)];
   // A machine can be unhealthy for a moment during its update.
-  const broken = group.machines.filter((each) => isBroken(each, group) && updateOf(each) !== 'running');
+  const present = group.machines.filter((each) => isBroken(each, group) && updateOf(each) !== 'running');
+  const broken = [...present, ...removedIn(group, 'rollback')];
   if (broken.length < limitOf(group) || !back.some(({ isHealthy }) => isHealthy)) return [];
   const message = `the rollback waits, because machines have become unhealthy during it: ${namesOf(broken)}`;
-  return [
-    { code: 'group-limit', severity: 'warning', path: group.name, stuckGroup: group.name, message, hint: repairHint },
-  ];
+  const hint = `${repairHint}${forgetHint(group, broken)}`;
+  return [{ code: 'group-limit', severity: 'warning', path: group.name, stuckGroup: group.name, message, hint }];
+}
+
+function forgetHint({ removed }: Group, machines: readonly Machine[]): string {
+  return machines.some((each) => removed.includes(each)) ? '. A restart of the mover forgets removed machines' : '';
 }
 
 const repairHint = 'repair or stop these machines, or raise maxUnavailable in fairway.yml';

@@ -1,21 +1,38 @@
-// Machines that an upgrade has made unhealthy, and that have left the cloud's list since. A group with auto-healing replaces them, tags included.
-import { isBroken } from './group.ts';
-import { type Machine, namespaceOf, updateStartOf } from './machine.ts';
+// Machines that an update has made unhealthy, and that are gone since. A group with auto-healing replaces them, tags included.
+import { type Group, isBroken } from './group.ts';
+import { groupOf, isUpdating, type Machine, namespaceOf, revisionOf, tagKeys, updateStartOf } from './machine.ts';
 
-/** The machines of `last` that no longer exist. */
-export function removedMachines(last: readonly Machine[], machines: readonly Machine[]): readonly Machine[] {
-  const listed = new Set(machines.map(({ id }) => id));
-  return last.filter(({ id }) => !listed.has(id));
+/** The machines that the change to their namespace's revision has broken, as they were last seen. */
+export interface BrokenMachines {
+  readonly present: readonly Machine[];
+  readonly removed: readonly Machine[];
 }
 
-/** What the next pass has to know: present and removed machines that the upgrade to their namespace's revision has broken. */
-export function brokenMachines(
+/** @param last the result of the last pass */
+export function rememberBroken(
+  last: BrokenMachines | undefined,
   machines: readonly Machine[],
   targetOf: (namespace: string) => string | undefined,
-): readonly Machine[] {
-  return machines.filter((each) => {
-    const namespace = each.isHealthy ? undefined : namespaceOf(each);
+): BrokenMachines {
+  const isCounted = (machine: Machine): boolean => {
+    const namespace = machine.isHealthy ? undefined : namespaceOf(machine);
     const target = namespace && targetOf(namespace);
-    return target !== undefined && isBroken(each, { target }) && !updateStartOf(each).isRollback;
-  });
+    return target !== undefined && isBroken(machine, { target });
+  };
+  // Compute Engine creates a machine again with the same name, but without the mover's tags.
+  const kept = new Set(machines.filter(({ tags }) => tagKeys.updating in tags).map(({ id }) => id));
+  const gone = last?.present.filter(({ id }) => !kept.has(id)) ?? [];
+  return { present: machines.filter(isCounted), removed: [...(last?.removed ?? []), ...gone].filter(isCounted) };
+}
+
+/** A machine that shuts down is unhealthy too. So removed machines count only until an update of their group has succeeded. */
+export function removedIn(
+  { name, machines, removed, target }: Group,
+  kind: 'upgrade' | 'rollback',
+): readonly Machine[] {
+  const own = removed.filter(
+    (each) => groupOf(each) === name && updateStartOf(each).isRollback === (kind === 'rollback'),
+  );
+  const hasWorked = (each: Machine): boolean => each.isHealthy && !isUpdating(each) && revisionOf(each) === target;
+  return own.length > 0 && machines.some(hasWorked) ? [] : own;
 }
