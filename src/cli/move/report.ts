@@ -110,10 +110,9 @@ export class Report {
   /** Whether every pod has its revision, and if not, whether a pod that has begun did not get it. */
   finish(): 'done' | 'unmoved' | 'failed' {
     const { length: current } = this.#current;
-    if (current > 0)
-      this.#line(
-        `${current} ${current === 1 ? 'pod has' : 'pods have'} the revision already${this.#prefix === '' ? '' : ` in ${this.#namespace}`}`,
-      );
+    const what = this.#choice.back === true ? 'no move to undo' : 'the revision already';
+    const place = this.#prefix === '' ? '' : ` in ${this.#namespace}`;
+    if (current > 0) this.#line(`${current} ${current === 1 ? 'pod has' : 'pods have'} ${what}${place}`);
     if (this.#returnable.length > 0)
       this.#line(`to go back: ${wayBack(this.#namespace, this.#choice, this.#returnable)}`);
     if (this.#hasFailed) return 'failed';
@@ -127,7 +126,7 @@ export class Report {
     const moved = sum((each) => each.#moved);
     const parts = [
       planned > 0 ? `${pluralize(planned, 'pod')} would move` : `${pluralize(moved, 'pod')} moved`,
-      `${sum((each) => each.#current.length)} had the revision already`,
+      `${sum((each) => each.#current.length)} had ${reports.some((each) => each.#choice.back) ? 'no move to undo' : 'the revision already'}`,
       `${sum((each) => each.#unmoved) - planned} left`,
     ];
     const errors = reports.flatMap((each) => (each.error === undefined ? [] : each.#namespace));

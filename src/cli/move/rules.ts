@@ -21,6 +21,11 @@ export async function readCallRules(flags: MoveFlags, io: Io): Promise<CallRules
     writeProblems(problems, io);
     const isGuessed =
       read !== undefined && clustersDiffer(read.fleet) && problems.some(({ code }) => code === 'cluster-unknown');
+    if (missing !== undefined && flags.config === '.' && flags.to === undefined && flags.back !== true)
+      writeLine(
+        io.stderr,
+        `note: there is no ${missing}, so pods get the revision of a hold, or else that of new pods`,
+      );
     if (missing === undefined || flags.config === '.') return { read, isGuessed };
     throw new UsageError(`there is no ${missing}`, { hint: 'name the folder of rollouts.yml with --config' });
   } catch (error) {

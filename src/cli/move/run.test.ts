@@ -94,3 +94,23 @@ test('only a flag or a hold decides the revision in a cluster that fairway.yml d
   for (const flags of ['-n a --cluster eu', '-n a --to next', '-n a --back', '-n held'])
     assert.doesNotMatch((await run(flags)).stderr, /revision is not known/, flags);
 });
+
+test('a call without rules says so, unless it names the revision', async (t) => {
+  const hasNote = async (...flags: readonly string[]) =>
+    /^note: there is no rollouts\.yml/m.test((await move(t, /^$/, ['-n', 'a', '--dry-run', ...flags])).stderr);
+  assert.deepEqual([await hasNote(), await hasNote('--to', 'b'), await hasNote('--back')], [true, false, false]);
+});
+
+test('a pod that is not ready moves only to a lower version, and has no move to undo', async (t) => {
+  const created = injectedPod('1-26-0');
+  const pod = { ...created, status: { ...created.status, conditions: [{ type: 'Ready', status: 'False' }] } };
+  const { cwd } = await serveCluster(t, ({ url = '', method }, response) => {
+    response.statusCode = method === 'POST' ? 404 : 200;
+    response.end(JSON.stringify({ items: url.includes('/pods?') ? [pod] : [] }));
+  });
+  const run = async (flags: string) =>
+    (await capture(`move --kubeconfig kubeconfig -n a --dry-run ${flags}`.split(' '), { cwd })).stdout;
+  assert.match(await run('--to 1-27-0'), /it is not ready/);
+  assert.match(await run('--to 1-25-2'), /no injector serves the revision 1-25-2/);
+  assert.match(await run('--back'), /^1 pod has no move to undo$/m);
+});

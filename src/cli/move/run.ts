@@ -5,7 +5,7 @@ import { readAutoscalerWarnings } from '../../apps/mover/autoscalers.ts';
 import type { MoveContext } from '../../apps/mover/move-context.ts';
 import { movePods, type PodResult } from '../../apps/mover/move-pods.ts';
 import { readMetrics } from '../../apps/mover/pod-metrics.ts';
-import { preparePod } from '../../apps/mover/prepare.ts';
+import { preparePod, type Wanted } from '../../apps/mover/prepare.ts';
 import { ProvenProxies } from '../../apps/mover/proven-proxies.ts';
 import { RestartGate } from '../../apps/mover/restart-gate.ts';
 import { StartLimit } from '../../apps/mover/start-limit.ts';
@@ -13,10 +13,12 @@ import { readStuckPods } from '../../apps/mover/stuck-pods.ts';
 import { remoteFindings } from '../../core/admission/injectors/index.ts';
 import { mostFailures } from '../../core/progress/index.ts';
 import { describeHold } from '../../core/rollout/hold/index.ts';
-import { usualPolicy } from '../../core/sidecar/handover/index.ts';
+import { isLowerVersion } from '../../core/rollout/plan/index.ts';
+import { isPodReady, type Pod, usualPolicy } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
+import { proxyRevision } from '../../core/workload/index.ts';
 import { configurationsOf } from '../shared/cluster-objects.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
 import { inBatches } from '../shared/in-batches.ts';
@@ -33,6 +35,7 @@ import { type Candidate, RevisionWarnings } from './revision-warnings.ts';
 import { type CallRules, readCallRules, unknownRevision } from './rules.ts';
 import { type ReadSelectors, revisionSelectors, selectPods } from './select-pods.ts';
 import { unreadRootWarner } from './unread-root.ts';
+import { refuseUpgradeBack } from './upgrade-back.ts';
 
 export async function run(workloads: readonly string[], flags: MoveFlags, io: Io): Promise<void> {
   if (flags.allNamespaces === true && workloads.length > 0)
@@ -115,16 +118,27 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const metrics = await readMetrics(connection, namespace);
   const stuck = await readStuckPods(connection, namespace, io.nowMs());
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, stuck, isRetired: read?.rules.isRetired };
-  const candidates = await inBatches(pods, async (pod) => {
-    const prepared = await preparePod(connection, pod, { ...wanted, podHttp: connection.podHttp, nowMs: io.nowMs() });
-    return { pod, prepared: flags.allowConfigLoss ? prepared : refuseConfigLoss({ pod, prepared }, read?.fleet) };
-  });
+  const candidates = await inBatches(pods, (pod) => prepare(pod, wanted, call, io));
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? pod.metadata.name : []));
   writeProblems(await readAutoscalerWarnings(connection, namespace, moving), io);
   if (!isBack) writeProblems(await call.warnings.ofSettings(candidates), io);
   await moveOrShow(candidates, contextOf(connection, { gate, proven, flags, io }), call);
   call.warnings.remember(candidates, wanted);
   return moving.slice(0, flags.atMost).length;
+}
+
+async function prepare(pod: Pod, wanted: Omit<Wanted, 'podHttp'>, call: Call, io: Io): Promise<Candidate> {
+  const { connection, flags, read } = call;
+  // The revision that the pod leaves may be the reason why it is not ready.
+  const isUrgent =
+    !isPodReady(pod) && isLowerVersion(wanted.revision ?? '', proxyRevision(pod.metadata) ?? '', read?.fleet);
+  const prepared =
+    refuseUpgradeBack(pod, flags, {
+      revision: wanted.revision,
+      isHeld: wanted.hold !== undefined,
+      fleet: read?.fleet,
+    }) ?? (await preparePod(connection, pod, { ...wanted, isUrgent, podHttp: connection.podHttp, nowMs: io.nowMs() }));
+  return { pod, prepared: flags.allowConfigLoss ? prepared : refuseConfigLoss({ pod, prepared }, read?.fleet) };
 }
 
 /** After failures in several namespaces, the same would probably happen in the others. */

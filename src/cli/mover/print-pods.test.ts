@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultFleet } from '../../core/rollout/fleet/index.ts';
+import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
 import type { Io } from '../shared/io.ts';
-import { printPods } from './print-pods.ts';
+import { describeReplace, printPods } from './print-pods.ts';
 
 test('a failed read affects only the row of its workload', async () => {
   const send = ({ path }: ClusterRequest) =>
@@ -22,3 +23,17 @@ test('a failed read affects only the row of its workload', async () => {
   await printPods(context as unknown as Parameters<typeof printPods>[0], io as unknown as Io);
   assert.match(output, /tenant\/Pod\/p .* later: too large\n.*web\/Pod\/p .* none: it has ended\n/);
 });
+
+const lifecycle = { preStop: { sleep: { seconds: 5 } } };
+for (const [container, expected] of [
+  [{}, 'replace: can lose requests without a readiness probe and a preStop hook'],
+  [{ lifecycle }, 'replace: can lose requests without a readiness probe'],
+  [{ startupProbe: {} }, 'replace: can lose requests without a preStop hook'],
+  [{ lifecycle, readinessProbe: {} }, 'replace'],
+] as const)
+  test(`the dry run prints "${expected}"`, () => {
+    assert.equal(
+      describeReplace(injectedPod('a', { spec: { containers: [{ name: 'app', ...container }] } })),
+      expected,
+    );
+  });

@@ -62,9 +62,7 @@ async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]
     hasBegun: reason === 'bridged' || reason === 'crashed',
   });
   if ('because' in choice) return `${choice.kind === 'later' ? 'later' : 'none'}: ${choice.because}`;
-  return choice.kind === 'replace' && !hasPreStop(pod)
-    ? 'replace: can lose requests without a preStop hook'
-    : choice.kind;
+  return choice.kind === 'replace' ? describeReplace(pod) : choice.kind;
 }
 
 /** One tenant's objects can make its reads fail. The mover then tries again, and moves the other workloads. */
@@ -73,6 +71,13 @@ function laterIfTransient(error: unknown): string {
   throw error;
 }
 
-function hasPreStop({ spec }: Pod): boolean {
-  return spec.containers.some(({ name, lifecycle }) => name !== proxyName && lifecycle?.preStop !== undefined);
+export function describeReplace({ spec }: Pod): string {
+  const own = spec.containers.filter(({ name }) => name !== proxyName);
+  const missing = [
+    ...(own.some(({ readinessProbe, startupProbe }) => (readinessProbe ?? startupProbe) !== undefined)
+      ? []
+      : ['a readiness probe']),
+    ...(own.some(({ lifecycle }) => lifecycle?.preStop !== undefined) ? [] : ['a preStop hook']),
+  ];
+  return missing.length === 0 ? 'replace' : `replace: can lose requests without ${missing.join(' and ')}`;
 }

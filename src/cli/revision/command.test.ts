@@ -518,3 +518,12 @@ test('--cluster must not name another cluster than the context', async () => {
 test('retire does not extend an alias', () => {
   assert.throws(() => markRetired('revisions:\n  a: &a {remutateAfter: 0}\n  b: *a\n', 'b', []), /is an alias/);
 });
+
+test('a suggested move gets the rules of the check', async () => {
+  const stdin = listText(...injectors, namespace('shop'), pod('shop/a', 'StatefulSet/a', '1-25-2'));
+  const { stdout } = await capture(['revision', 'check', '1-25-2', '--manifests', '-', '--config', folder], {
+    cwd: folder,
+    stdin,
+  });
+  assert.ok(stdout.includes(`fairway move --config ${folder} -n shop`), stdout);
+});

@@ -9,6 +9,7 @@ import { parseConfigPlace } from '../shared/config-place.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
 import { replaceFile } from '../shared/replace-file.ts';
+import { ruleFlags } from '../shared/with-access.ts';
 import { type ClusterStates, type StatesFlags, unreadClusters, unreadHint } from '../status/read-clusters.ts';
 import { markRetired } from './mark-retired.ts';
 import { readUsers, reportUses } from './run.ts';
@@ -51,7 +52,7 @@ function stepsOf(revision: string, clusters: readonly ClusterState[], flags: Sta
   const line = (command: string, context: string): string =>
     `  ${command}${shellFlag('kubeconfig', flags.kubeconfig)}${shellFlag('context', context || flags.context)}`;
   const each = (command: string) => clusters.map(({ name }) => line(command, name));
-  const rules = shellFlag('config', flags.config === '.' ? '' : flags.config) + shellFlag('cluster', flags.cluster);
+  const rules = ruleFlags(flags);
   const steps = [
     ['Merge the edit, and wait until every cluster has it. Krispr then replaces this label on new pods.'],
     ['Check that no pod got the revision meanwhile:', ...each(`fairway revision check ${revision}${rules}`)],

@@ -17,7 +17,7 @@ import { readLastJobProxies } from '../shared/last-jobs.ts';
 import { findGaps } from '../shared/object-cluster.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { findRolloutFiles, type RolloutFiles, readerOf } from '../shared/rollout-files.ts';
-import { withAccess } from '../shared/with-access.ts';
+import { type Access, type RuleFlags, withAccess, withRules } from '../shared/with-access.ts';
 import {
   type ClusterStates,
   readClusterStates,
@@ -57,13 +57,14 @@ export async function reportUses(
     unreachable,
     unasked,
   }: Pick<ClusterStates, 'unreachable' | 'unasked'> & { readonly clusters: readonly ClusterState[] },
-  { output, kubeconfig, config }: Pick<CheckFlags, 'output' | 'kubeconfig' | 'config'>,
+  flags: Pick<CheckFlags, 'output' | 'kubeconfig' | 'config' | 'cluster'>,
   io: Io,
 ): Promise<boolean> {
+  const { output, config } = flags;
   rejectTag(revision, clusters);
   // A check of some clusters says nothing about the rules of the others.
   const shared = unasked.length === 0 ? await readShared(config, io) : [];
-  const uses = usesOf(revision, clusters, io.nowMs(), shared).map((use) => useWithAccess(use, kubeconfig));
+  const uses = usesOf(revision, clusters, io.nowMs(), shared).map((use) => useWithAccess(use, flags));
   if (uses.length === 0 && unreachable.length === 0 && !clusters.some((each) => hasRevision(each, revision)))
     throw new UsageError(`no cluster has a revision ${revision}`, { hint: '`fairway snapshot` lists the revisions' });
   if (output !== 'table') await printData(io, output, { revision, uses, unreachable });
@@ -100,8 +101,11 @@ function rejectTag(name: string, clusters: readonly ClusterState[]): void {
   });
 }
 
-function useWithAccess(use: Use, kubeconfig: string | undefined): Use {
-  return { ...use, remedy: withAccess(use.remedy, { kubeconfig, context: use.cluster }) };
+function useWithAccess(use: Use, flags: Access & RuleFlags): Use {
+  return {
+    ...use,
+    remedy: withAccess(withRules(use.remedy, flags), { kubeconfig: flags.kubeconfig, context: use.cluster }),
+  };
 }
 
 function hasRevision({ inventory, fleet, webhooks = [] }: ClusterState, revision: string): boolean {

@@ -22,3 +22,18 @@ export function withAccess(hint: string, { kubeconfig, context }: Access): strin
 export function problemWithAccess(problem: Problem, access: Access): Problem {
   return problem.hint === undefined ? problem : { ...problem, hint: withAccess(problem.hint, access) };
 }
+
+export interface RuleFlags {
+  readonly config?: string | undefined;
+  readonly cluster?: string | undefined;
+}
+
+/** The flags that name the same rules in another command, each after a space. */
+export function ruleFlags({ config, cluster }: RuleFlags): string {
+  return shellFlag('config', config === '.' ? '' : config) + shellFlag('cluster', cluster);
+}
+
+/** Without its rules, a suggested `fairway move` would give pods the revision of their template, which may be the old one. */
+export function withRules(hint: string, flags: RuleFlags): string {
+  return hint.replace(/\bfairway move\b(?! manifests)/g, (command) => command + ruleFlags(flags));
+}

@@ -17,7 +17,7 @@ import { shellFlag } from '../../core/std/shell-flag.ts';
 import type { Io } from '../shared/io.ts';
 import { lastCommit } from '../shared/last-commit.ts';
 import { printData, writeLine, writeProblems } from '../shared/print.ts';
-import { withAccess } from '../shared/with-access.ts';
+import { withAccess, withRules } from '../shared/with-access.ts';
 import { statusText } from './print.ts';
 import { readClusterStates, type StatesFlags, unreadClusters, unreadHint } from './read-clusters.ts';
 import { readMore } from './read-more.ts';
@@ -63,11 +63,12 @@ async function printProgress(progress: Progress, { output }: StatusFlags, io: Io
   io.stdout.write(statusText(progress, { isWide: output === 'wide', columns: io.columns, nowMs: io.nowMs() }));
 }
 
-function withRemedyAccess(progress: Progress, { kubeconfig }: StatusFlags): Progress {
+function withRemedyAccess(progress: Progress, flags: StatusFlags): Progress {
+  const { kubeconfig } = flags;
   const [only] = Object.keys(progress.clusters);
   const stragglers = progress.stragglers.map((each) => ({
     ...each,
-    remedy: withAccess(each.remedy, { kubeconfig, context: each.cluster ?? only }),
+    remedy: withAccess(withRules(each.remedy, flags), { kubeconfig, context: each.cluster ?? only }),
   }));
   return { ...progress, stragglers };
 }

@@ -47,7 +47,11 @@ function labelSelector(object: JsonObject): readonly PodSelector[] {
     matchLabels: { ...matchLabels, [revisionKey]: revision },
     matchExpressions: [...matchExpressions, ...gateways],
   };
-  return [{ path: boundPath, selector: own, crossesNamespaces: !isLocal }];
+  return [{ path: boundPath, selector: own, crossesNamespaces: !isLocal, ...effectOf(kind, object) }];
+}
+
+function effectOf(kind: string, { spec }: JsonObject): Pick<PodSelector, 'effect'> {
+  return kind === 'AuthorizationPolicy' ? { effect: textAt(asObject(spec), 'action') ?? 'ALLOW' } : {};
 }
 
 /** Such a PeerAuthentication also makes the clients in all namespaces send plain text. */
@@ -66,7 +70,8 @@ function versionSelectors(object: JsonObject): readonly PodSelector[] {
     const { key, pattern } = versionPattern(asObject(asObject(patch['match'])['proxy']));
     const path = ['spec', 'configPatches', String(index), 'match', 'proxy', key];
     const versions = { pattern, applyTo: textAt(patch, 'applyTo') ?? '' };
-    return pattern === '' ? [] : [{ path, selector, crossesNamespaces: false, versions }];
+    const effect = textAt(asObject(asObject(patch['patch'])['value']), 'name');
+    return pattern === '' ? [] : [{ path, selector, crossesNamespaces: false, versions, effect }];
   });
 }
 

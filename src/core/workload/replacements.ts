@@ -68,13 +68,14 @@ function stemFinder(all: readonly Selecting[], applies: Applies): StemsOf {
   };
 }
 
-function stemOf({ name }: Selecting): string {
+function stemOf({ name }: Pick<Selecting, 'name'>): string {
   return name.replaceAll(/[-.]?v?\d+/g, '');
 }
 
 /** Equal for an object and its copy for another revision. Undefined for selectors that no copy replaces. */
-function purposeOf({ path, versions, kind, namespace, isTooLarge, limitsIstiod }: Selecting): string | undefined {
-  if (isTooLarge === true) return undefined;
-  if (versions !== undefined) return `${namespace} ${versions.applyTo}`;
-  return path === boundPath || limitsIstiod === true ? `${namespace} ${kind}` : undefined;
+function purposeOf(selecting: Selecting): string | undefined {
+  const { path, versions, kind, namespace, effect = '', isTooLarge, limitsIstiod } = selecting;
+  const isReplaceable = versions !== undefined || path === boundPath || limitsIstiod === true;
+  if (isTooLarge === true || !isReplaceable) return undefined;
+  return `${namespace} ${versions?.applyTo ?? kind} ${stemOf({ name: effect })}`;
 }

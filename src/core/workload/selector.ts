@@ -24,6 +24,8 @@ export interface PodSelector {
   readonly namespaces?: readonly string[] | undefined;
   /** At `path`, a policy allows egress only to the istiod of some revisions. `selector` selects the policy's pods of these revisions. */
   readonly limitsIstiod?: true;
+  /** What a copy for another revision has too: the action of an AuthorizationPolicy, or the name of the filter in a patch. */
+  readonly effect?: string | undefined;
   /** Set for a patch of an EnvoyFilter that applies only to some versions of the proxy. */
   readonly versions?: {
     /** In RE2 syntax. It matches a part of the version. */

@@ -178,7 +178,7 @@ for (const [what, bad, isRenamed, broken, code] of [
   ['a rollback', '1-0', true, 1, 'group-limit'],
 ] as const)
   test(`a group stops until its revision changes if the cloud replaces the machines that are broken by ${what}`, async () => {
-    const simulation = Object.assign(new Simulation(4), { hasFaults: false, target: bad as string });
+    const simulation = Object.assign(new Simulation(4), { hasFaults: false, target: bad });
     // With a tag, a new machine would be healthy before its rollback.
     const fresh = { ...simulation.vms[0]?.tags, ...(bad === '1-0' && { [tagKeys.revision]: '' }) };
     let [nowMs, count] = [0, 0];

@@ -295,6 +295,8 @@ const filter = (patterns: readonly string[], { namespace = 'shop', labels = 'app
     `{workloadSelector: {labels: {${labels}}}, configPatches: [${patches(...patterns)}]}`,
     namespace,
   );
+const namedFilter = (pattern: string, name: string) =>
+  filter([pattern]).replace('applyTo:', `patch: {value: {name: ${name}}}, applyTo:`);
 const filters: readonly (readonly [what: string, text: string, isLost: boolean])[] = [
   ['the old version', filter(['^1\\.25.*']), true],
   ['the old version twice', filter(['^1\\.25.*', '1.25']), true],
@@ -305,6 +307,8 @@ const filters: readonly (readonly [what: string, text: string, isLost: boolean])
     filter(['']).replace("proxyVersion: ''", 'metadata: {ISTIO_VERSION: 1.25.2}'),
     true,
   ],
+  ['each version, with other filters', `${namedFilter('1.25', 'auth')}---\n${namedFilter('1.26', 'lua')}`, true],
+  ['each version, with one filter', `${namedFilter('1.25', 'auth-1')}---\n${namedFilter('1.26', 'auth-2')}`, false],
   ['both versions', filter(['^1\\.2[56].*']), false],
   ['each version', filter(['^1\\.25.*', '^1\\.26.*']), false],
   ['each version, in two objects', `${filter(['^1\\.25.*'])}---\n${filter(['^1\\.26.*'])}`, false],
@@ -346,6 +350,11 @@ test('other configuration for the new revision does not hide the one without a c
   assert.deepEqual(lost(patch('login', '^1.25'), patch('stats-25', '1.25'), patch('stats-26', '1.26')), ['login']);
   assert.deepEqual(lost(policy('login', '1-25-2'), policy('stats', '1-25-2'), policy('stats-26', '1-26-0')), ['login']);
   assert.deepEqual(lost(policy('login', '1-25-2'), policy('renamed', '1-26-0')), []);
+  const audit = bound('security.istio.io/v1 AuthorizationPolicy', {
+    labels: 'istio.io/rev: 1-26-0',
+    spec: '{action: AUDIT}',
+  });
+  assert.deepEqual(lost(policy('login', '1-25-2'), audit), ['login']);
 });
 
 const cilium = (labels: string) =>
