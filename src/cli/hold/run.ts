@@ -61,7 +61,10 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
     const move = withAccess(`fairway move -n ${namespace}`, flags);
     writeLine(io.stdout, `Otherwise run \`${move}\`${isFollowed ? ', or restart them' : ''}.`);
     if (warning !== undefined)
-      writeLine(io.stdout, `If the namespace is excluded, both ignore the hold: add --to ${revision}.`);
+      writeLine(
+        io.stdout,
+        `A hold has no effect in an excluded namespace. There, run that command with --to ${revision}.`,
+      );
     writeLine(io.stdout, `To end the hold early: ${withAccess(releaseCommand(namespace), flags)}`);
   });
 }

@@ -114,3 +114,22 @@ test('a pod that is not ready moves only to a lower version, and has no move to 
   assert.match(await run('--to 1-25-2'), /no injector serves the revision 1-25-2/);
   assert.match(await run('--back'), /^1 pod has no move to undo$/m);
 });
+
+for (const [flags, first, isRefused] of [
+  ['-A', '1-26-0', true],
+  ['-A', '1-24-0', false],
+  ['-n a', '1-26-0', false],
+] as const)
+  test(`move ${flags} --back from 1-25-2 to ${first} is ${isRefused ? 'refused' : 'allowed'}`, async (t) => {
+    const moved = JSON.stringify({ revision: '1-25-2', image: 'b', from: { revision: first, image: 'a' } });
+    const pod = {
+      ...rest,
+      metadata: { ...metadata, namespace: 'a', annotations: { ...annotations, [recordKey]: moved } },
+    };
+    const { cwd } = await serveCluster(t, ({ url = '', method }, response) => {
+      response.statusCode = method === 'POST' ? 404 : 200;
+      response.end(JSON.stringify({ items: url.includes('/pods?') ? [pod] : [] }));
+    });
+    const { stdout } = await capture(`move --kubeconfig kubeconfig --dry-run --back ${flags}`.split(' '), { cwd });
+    assert.equal(stdout.includes('it was rolled back'), isRefused, stdout);
+  });

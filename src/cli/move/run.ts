@@ -129,15 +129,13 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
 
 async function prepare(pod: Pod, wanted: Omit<Wanted, 'podHttp'>, call: Call, io: Io): Promise<Candidate> {
   const { connection, flags, read } = call;
+  const isAllBack = wanted.isBack && flags.allNamespaces === true && wanted.hold === undefined;
   // The revision that the pod leaves may be the reason why it is not ready.
   const isUrgent =
     !isPodReady(pod) && isLowerVersion(wanted.revision ?? '', proxyRevision(pod.metadata) ?? '', read?.fleet);
   const prepared =
-    refuseUpgradeBack(pod, flags, {
-      revision: wanted.revision,
-      isHeld: wanted.hold !== undefined,
-      fleet: read?.fleet,
-    }) ?? (await preparePod(connection, pod, { ...wanted, isUrgent, podHttp: connection.podHttp, nowMs: io.nowMs() }));
+    (isAllBack ? refuseUpgradeBack(pod, read?.fleet) : undefined) ??
+    (await preparePod(connection, pod, { ...wanted, isUrgent, podHttp: connection.podHttp, nowMs: io.nowMs() }));
   return { pod, prepared: flags.allowConfigLoss ? prepared : refuseConfigLoss({ pod, prepared }, read?.fleet) };
 }
 

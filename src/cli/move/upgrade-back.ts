@@ -1,27 +1,13 @@
-// After a rollback, the proxy that a pod was created with is the bad one. `--back` must not return to it by accident.
+// After a rollback, a pod's first proxy can have the bad revision. `move -A --back` must not return to it.
 import type { Prepared } from '../../apps/mover/prepare.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import { isLowerVersion } from '../../core/rollout/plan/index.ts';
 import { type Pod, recordOf } from '../../core/sidecar/handover/index.ts';
-import type { MoveFlags } from './flags.ts';
 
-interface Wanted {
-  /** What rollouts.yml or the hold gives the namespace. Undefined without both. */
-  readonly revision: string | undefined;
-  readonly isHeld: boolean;
-  readonly fleet: Fleet | undefined;
-}
-
-/** Refuses a pod that `--back` would give a higher version. One namespace may go there, unless the rules give it another revision. */
-export function refuseUpgradeBack(
-  pod: Pod,
-  { back, allNamespaces }: Pick<MoveFlags, 'back' | 'allNamespaces'>,
-  { revision, isHeld, fleet }: Wanted,
-): Prepared | undefined {
-  const record = back === true && !isHeld ? recordOf(pod) : undefined;
+/** Refuses a pod whose first revision has a higher version than its present one. */
+export function refuseUpgradeBack(pod: Pod, fleet: Fleet | undefined): Prepared | undefined {
+  const record = recordOf(pod);
   if (record === undefined || !isLowerVersion(record.revision, record.from.revision, fleet)) return undefined;
-  const first = record.from.revision;
-  if (allNamespaces !== true && (revision ?? first) === first) return undefined;
-  const because = `it was rolled back to ${record.revision}, and --back would give it the higher version ${first} again`;
-  return { kind: 'refused', refusal: { because, hint: `leave it as it is, or move it with --to ${first}` } };
+  const because = `it was rolled back to ${record.revision}, and --back would give it the higher version ${record.from.revision} again`;
+  return { kind: 'refused', refusal: { because, hint: 'if you want that, name its namespace with -n instead of -A' } };
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withAccess } from './with-access.ts';
+import { ruleFlags, withAccess } from './with-access.ts';
 
 const flags = "--kubeconfig k --context 'eu $&'";
 for (const [hint, expected] of [
@@ -15,4 +15,14 @@ for (const [hint, expected] of [
   test(`only commands that reach a cluster get its flags: ${hint}`, () => {
     assert.equal(withAccess(hint, { kubeconfig: 'k', context: 'eu $&' }), expected);
     assert.equal(withAccess(hint, {}), hint);
+  });
+
+for (const [config, isHidden] of [
+  ['git::https://token@example.com/mesh.git', true],
+  ['ssh://ci:password@example.com/mesh.git', true],
+  ['https://example.com/rules.json?sig=secret', true],
+  ['ssh://git@example.com/mesh.git?ref=main', false],
+] as const)
+  test(`a hint ${isHidden ? 'hides' : 'repeats'} the address ${config}`, () => {
+    assert.equal(ruleFlags({ config }) === ' --config ADDRESS', isHidden);
   });

@@ -28,9 +28,11 @@ export interface RuleFlags {
   readonly cluster?: string | undefined;
 }
 
-/** The flags that name the same rules in another command, each after a space. */
-export function ruleFlags({ config, cluster }: RuleFlags): string {
-  return shellFlag('config', config === '.' ? '' : config) + shellFlag('cluster', cluster);
+/** The flags that name the same rules in another command, each after a space. An address with a password or a signature becomes a placeholder. */
+export function ruleFlags({ config = '.', cluster }: RuleFlags): string {
+  const isSecret = /https?:\/\/[^/]*@|:\/\/[^/]*:[^/]*@|\?(?!ref=[^&]*$)/.test(config);
+  const shown = isSecret ? 'ADDRESS' : config;
+  return shellFlag('config', shown === '.' ? '' : shown) + shellFlag('cluster', cluster);
 }
 
 /** Without its rules, a suggested `fairway move` would give pods the revision of their template, which may be the old one. */

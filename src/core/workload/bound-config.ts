@@ -70,7 +70,11 @@ function versionSelectors(object: JsonObject): readonly PodSelector[] {
     const { key, pattern } = versionPattern(asObject(asObject(patch['match'])['proxy']));
     const path = ['spec', 'configPatches', String(index), 'match', 'proxy', key];
     const versions = { pattern, applyTo: textAt(patch, 'applyTo') ?? '' };
-    const effect = textAt(asObject(asObject(patch['patch'])['value']), 'name');
+    // Envoy has renamed its filters, for example envoy.lua to envoy.filters.http.lua.
+    const effect = textAt(asObject(asObject(patch['patch'])['value']), 'name')?.replace(
+      /^envoy\.(?:filters\.\w+\.)?/,
+      '',
+    );
     return pattern === '' ? [] : [{ path, selector, crossesNamespaces: false, versions, effect }];
   });
 }

@@ -175,10 +175,11 @@ test('a roll-out keeps its start when all machines are replaced', async () => {
 for (const [what, bad, isRenamed, broken, code] of [
   ['an upgrade', '1-2', true, 2, 'group-stopped'],
   ['an upgrade, and keeps their names', '1-2', false, 2, 'group-stopped'],
-  ['a rollback', '1-0', true, 1, 'group-limit'],
+  ['a rollback', '1-0', true, 2, 'group-limit'],
 ] as const)
   test(`a group stops until its revision changes if the cloud replaces the machines that are broken by ${what}`, async () => {
-    const simulation = Object.assign(new Simulation(4), { hasFaults: false, target: bad });
+    const simulation = new Simulation(4);
+    Object.assign(simulation, { hasFaults: false, target: bad });
     // With a tag, a new machine would be healthy before its rollback.
     const fresh = { ...simulation.vms[0]?.tags, ...(bad === '1-0' && { [tagKeys.revision]: '' }) };
     let [nowMs, count] = [0, 0];

@@ -1,7 +1,7 @@
-// How many moves may run at the same time.
+// How many moves may run at the same time, and how many may fail.
 import { mostRunning } from '../../rollout/fleet/index.ts';
-import { type failureCounter, mostFailures } from '../index.ts';
-import { isUrgent, type Move } from './pending.ts';
+import { failureCounter, isFailure, mostFailures, type Stop } from '../index.ts';
+import { isUrgent, type Move, type Pending } from './pending.ts';
 
 /** If fewer namespaces have all places, each further one can still move one pod. */
 const fewestNamespaces = 25;
@@ -41,4 +41,12 @@ export function mayFail(move: Move, running: readonly Move[], failures: ReturnTy
   );
   const own = tries.filter((each) => each.namespace === namespace);
   return tries.length + failures.namespaces(to) < mostFailures && own.length + failures.workloads(move) < mostFailures;
+}
+
+/** A failure that stops other pods stays when its own workload is held or deleted. Otherwise each hold would let the next workload fail. */
+export function stopsOthersTest(stops: readonly Stop[], pending: readonly Pending[]): (stop: Stop) => boolean {
+  const { isStopped, isStoppedForAll } = failureCounter(stops);
+  const keyOf = ({ namespace, to }: Stop | Pending): string => (isStoppedForAll(to) ? to : `${namespace}/${to}`);
+  const stopped = new Set(pending.filter(isStopped).map(keyOf));
+  return (stop) => isFailure(stop) && stopped.has(keyOf(stop));
 }

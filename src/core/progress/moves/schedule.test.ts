@@ -195,6 +195,20 @@ test('failures stop a revision only if they are in three namespaces', () => {
   assert.deepEqual([begun, cluster.pass()], [[3, 1, 1, 0], ['held/w/0']]);
 });
 
+for (const [where, pods] of [
+  ['the cluster', ['a/w/0', 'b/w/0', 'c/w/0', 'd/w/0']],
+  ['a namespace', ['a/w/0', 'a/x/0', 'a/y/0', 'a/z/0']],
+] as const)
+  test(`a revision stays stopped in ${where} when a failed workload no longer has to move, until no pod has to`, () => {
+    const cluster = new Cluster({}, pods);
+    const [first = ''] = cluster.pass();
+    cluster.end(failed);
+    cluster.put(first, newer);
+    assert.deepEqual([cluster.pass(dayMs), cluster.pass(dayMs), cluster.schedule.stops.length], [[], [], 3]);
+    cluster.wanted = older;
+    assert.deepEqual([cluster.pass(), cluster.schedule.stops], [[first], []]);
+  });
+
 test('a failure stops the other pods of the workload, but not its way back', () => {
   const cluster = new Cluster({}, ['shop/a/0', 'shop/a/1', 'shop/a/2']);
   for (const result of [moved, failed]) {

@@ -11,7 +11,7 @@ import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
 import { failureCounter, isFailure, type MoverState, type Stop } from '../index.ts';
 import { beginTimes, wavesOf } from './due.ts';
-import { hasRoom, mayFail } from './limits.ts';
+import { hasRoom, mayFail, stopsOthersTest } from './limits.ts';
 import { isUrgent, type Move, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
 import { noTurns, type Turns, takeTurns, turnRanks } from './turns.ts';
 
@@ -114,9 +114,10 @@ function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Sched
   for (const key of finished) tried.delete(key);
   const begun = new Set(pending.filter(({ reason }) => reason === 'interrupted').map(stopKey));
   const unread = new Set(pending.filter(({ isOwnerUnread }) => isOwnerUnread).map(({ namespace }) => namespace));
-  const applies = (stop: Stop): boolean =>
-    (workloads.has(stopKey(stop)) || unread.has(stop.namespace)) && (isFailure(stop) || !begun.has(stopKey(stop)));
-  return { ...schedule, tried, stops: schedule.stops.filter(applies) };
+  const stopsOthers = stopsOthersTest(schedule.stops, pending);
+  const isNeeded = (stop: Stop) => workloads.has(stopKey(stop)) || unread.has(stop.namespace) || stopsOthers(stop);
+  const stops = schedule.stops.filter((stop) => isNeeded(stop) && (isFailure(stop) || !begun.has(stopKey(stop))));
+  return { ...schedule, tried, stops };
 }
 
 /** One pod of each group that may move now, in the order of risk. */

@@ -308,7 +308,11 @@ const filters: readonly (readonly [what: string, text: string, isLost: boolean])
     true,
   ],
   ['each version, with other filters', `${namedFilter('1.25', 'auth')}---\n${namedFilter('1.26', 'lua')}`, true],
-  ['each version, with one filter', `${namedFilter('1.25', 'auth-1')}---\n${namedFilter('1.26', 'auth-2')}`, false],
+  [
+    'each version, with one filter',
+    `${namedFilter('1.25', 'envoy.lua')}---\n${namedFilter('1.26', 'envoy.filters.http.lua')}`,
+    false,
+  ],
   ['both versions', filter(['^1\\.2[56].*']), false],
   ['each version', filter(['^1\\.25.*', '^1\\.26.*']), false],
   ['each version, in two objects', `${filter(['^1\\.25.*'])}---\n${filter(['^1\\.26.*'])}`, false],

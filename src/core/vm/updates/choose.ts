@@ -108,8 +108,13 @@ function chooseUpgrades(candidates: readonly Machine[], group: Group): readonly 
  * The unhealthy ones follow at once when the target works on a machine, because it may repair them.
  */
 function chooseUnfinished(candidates: readonly Machine[], group: Group): readonly Machine[] {
+  const isReachable = group.machines.some(({ report }) => report !== undefined);
   const isDead = (each: Machine): boolean =>
-    !updateStartOf(each).wasHealthy && !each.isHealthy && updateOf(each) === 'silent' && isOverdue(each, group.nowMs);
+    isReachable &&
+    !updateStartOf(each).wasHealthy &&
+    !each.isHealthy &&
+    updateOf(each) === 'silent' &&
+    isOverdue(each, group.nowMs);
   const begun = group.machines.filter(
     (each) => revisionOf(each) === group.target && isUpdating(each) && isUnavailable(each) && !isDead(each),
   );

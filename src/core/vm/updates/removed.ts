@@ -1,5 +1,5 @@
 // Machines that an update has made unhealthy, and that are gone since. A group with auto-healing replaces them, tags included.
-import { type Group, isBroken } from './group.ts';
+import { type Group, isBroken, limitOf } from './group.ts';
 import { groupOf, isUpdating, type Machine, namespaceOf, revisionOf, tagKeys, updateStartOf } from './machine.ts';
 
 /** The machines that the change to their namespace's revision has broken, as they were last seen. */
@@ -22,17 +22,20 @@ export function rememberBroken(
   // Compute Engine creates a machine again with the same name, but without the mover's tags.
   const kept = new Set(machines.filter(({ tags }) => tagKeys.updating in tags).map(({ id }) => id));
   const gone = last?.present.filter(({ id }) => !kept.has(id)) ?? [];
-  return { present: machines.filter(isCounted), removed: [...(last?.removed ?? []), ...gone].filter(isCounted) };
+  const byUpdate = new Map(
+    [...(last?.removed ?? []), ...gone].map((each) => [`${each.id} ${each.tags[tagKeys.updating]}`, each]),
+  );
+  return { present: machines.filter(isCounted), removed: [...byUpdate.values()].filter(isCounted) };
 }
 
-/** A machine that shuts down is unhealthy too. So removed machines count only until an update of their group has succeeded. */
-export function removedIn(
-  { name, machines, removed, target }: Group,
-  kind: 'upgrade' | 'rollback',
-): readonly Machine[] {
+/** A machine that shuts down is unhealthy too. So removed machines count only until a healthy machine of their group has ended its update. */
+export function removedIn(group: Group, kind: 'upgrade' | 'rollback'): readonly Machine[] {
+  const { name, machines, removed, target } = group;
   const own = removed.filter(
     (each) => groupOf(each) === name && updateStartOf(each).isRollback === (kind === 'rollback'),
   );
   const hasWorked = (each: Machine): boolean => each.isHealthy && !isUpdating(each) && revisionOf(each) === target;
-  return own.length > 0 && machines.some(hasWorked) ? [] : own;
+  // A rollback is urgent, so it goes on if only the machines of its first step are lost.
+  const tolerated = kind === 'rollback' ? limitOf(group) : 0;
+  return own.length <= tolerated || machines.some(hasWorked) ? [] : own;
 }
