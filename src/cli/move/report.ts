@@ -110,7 +110,7 @@ export class Report {
   /** Whether every pod has its revision, and if not, whether a pod that has begun did not get it. */
   finish(): 'done' | 'unmoved' | 'failed' {
     const { length: current } = this.#current;
-    const what = this.#choice.back === true ? 'no move to undo' : 'the revision already';
+    const what = describeCurrent(this.#choice.back === true);
     const place = this.#prefix === '' ? '' : ` in ${this.#namespace}`;
     if (current > 0) this.#line(`${current} ${current === 1 ? 'pod has' : 'pods have'} ${what}${place}`);
     if (this.#returnable.length > 0)
@@ -126,7 +126,7 @@ export class Report {
     const moved = sum((each) => each.#moved);
     const parts = [
       planned > 0 ? `${pluralize(planned, 'pod')} would move` : `${pluralize(moved, 'pod')} moved`,
-      `${sum((each) => each.#current.length)} had ${reports.some((each) => each.#choice.back) ? 'no move to undo' : 'the revision already'}`,
+      `${sum((each) => each.#current.length)} had ${describeCurrent(reports.some((each) => each.#choice.back))}`,
       `${sum((each) => each.#unmoved) - planned} left`,
     ];
     const errors = reports.flatMap((each) => (each.error === undefined ? [] : each.#namespace));
@@ -192,4 +192,9 @@ function resultText(result: PodResult, { from, to }: Route, seconds: number): st
     case 'skipped':
       return `not moved: ${result.because}`;
   }
+}
+
+/** Completes "the pods have" for pods that need no move. */
+function describeCurrent(isBack: boolean): string {
+  return isBack ? 'no move to undo' : 'the revision already';
 }

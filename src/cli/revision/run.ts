@@ -139,12 +139,13 @@ async function readWebhooks(cluster: ApiServer): Promise<Partial<ClusterState>> 
       return service === undefined ? [] : { configuration: metadata.name, service, namespace };
     }),
   );
+  const injectors = injectorsOf(mutating);
   return {
     webhooks: calls,
     configurations: mutating.map(({ metadata }) => metadata),
-    ownInjectors: injectedByFairway(injectorsOf(mutating)),
+    ownInjectors: injectedByFairway(injectors),
     ownDefault: ownDefaultRevision(mutating),
-    automatic: automaticRevision(injectorsOf(mutating)),
+    automatic: automaticRevision(injectors),
     deployedRevisions: await readDeployedRevisions(cluster, mutating),
   };
 }

@@ -33,7 +33,7 @@ const ownDefaultUse = {
   remedy: 'install Fairway with another default revision',
 };
 
-/** Krispr and `hold` would take the revision for installed, because its injector outlasts its istiod. */
+/** This injector keeps running after istiod is removed, so Krispr and `hold` would still send pods to the revision. */
 function ownInjectorUse(revision: string) {
   const remedy = `run \`fairway admission give-back ${revision}\`, delete its webhook configuration, and install Fairway without --inject ${revision}`;
   return { by: "Fairway's injector", how: 'injects it', remedy };

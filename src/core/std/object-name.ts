@@ -4,7 +4,7 @@
 /** A DNS-1123 label: the name of a namespace or a revision. */
 export const dnsLabel = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 
-/** The value of a label, unless it is empty, or its name without a prefix. */
+/** A label value that is not empty. The name part of a label key has the same syntax. */
 export const labelValue = /^[A-Za-z0-9](?:[-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 
 export const namespaceRule = 'lower-case letters, digits and dashes, at most 63, no dash at either end';

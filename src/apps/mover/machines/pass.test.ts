@@ -174,10 +174,10 @@ test('a roll-out keeps its start when all machines are replaced', async () => {
 
 for (const [what, bad, isRenamed, broken, code] of [
   ['an upgrade', '1-2', true, 2, 'group-stopped'],
-  ['an upgrade, and keeps their names', '1-2', false, 2, 'group-stopped'],
+  ['an upgrade, with reused names', '1-2', false, 2, 'group-stopped'],
   ['a rollback', '1-0', true, 2, 'group-limit'],
 ] as const)
-  test(`a group stops until its revision changes if the cloud replaces the machines that are broken by ${what}`, async () => {
+  test(`auto-healing does not hide broken machines in ${what}`, async () => {
     const simulation = new Simulation(4);
     Object.assign(simulation, { hasFaults: false, target: bad });
     // With a tag, a new machine would be healthy before its rollback.

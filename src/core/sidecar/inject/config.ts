@@ -117,13 +117,14 @@ function textsIn(value: JsonValue | undefined, fallback: readonly string[]): rea
   return value.filter((item) => typeof item === 'string');
 }
 
-/** istiod ignores a selector in which `Exists` has values, `NotIn` has none, or a value is not a label's. It reads values without quotes as strings. */
+/** istiod ignores a selector in which `Exists` has values, `NotIn` has none, or a label value is invalid. It reads values without quotes as strings. */
 function selectorsIn(value: JsonValue | undefined): readonly Selector[] {
   const isValid = (term: JsonObject): boolean => {
     const needsValues = ['In', 'NotIn'].includes(textAt(term, 'operator') ?? '');
     const values = asList(term['values']);
     const isInvalid = values.some((each) => typeof each === 'string' && each !== '' && !labelValue.test(each));
-    return needsValues === values.length > 0 && !isInvalid;
+    const hasValues = values.length > 0;
+    return needsValues === hasValues && !isInvalid;
   };
   const selectors = Array.isArray(value) ? value.filter(isObject) : [];
   return selectors

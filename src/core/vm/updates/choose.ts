@@ -108,7 +108,9 @@ function chooseUpgrades(candidates: readonly Machine[], group: Group): readonly 
  * The unhealthy ones follow at once when the target works on a machine, because it may repair them.
  */
 function chooseUnfinished(candidates: readonly Machine[], group: Group): readonly Machine[] {
+  if (candidates.length === 0) return [];
   const isReachable = group.machines.some(({ report }) => report !== undefined);
+  // A machine that was down before its update and still does not answer must not block the others.
   const isDead = (each: Machine): boolean =>
     isReachable &&
     !updateStartOf(each).wasHealthy &&
