@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { constants, createServer as createHttp2Server } from 'node:http2';
 import { type AddressInfo, connect } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -86,6 +87,23 @@ for (const [name, kind, path, env] of kinds) {
     assert.deepEqual(ends, ['rejected', 'rejected']);
   });
 }
+
+for (const [refusals, expected] of [
+  [1, '{}'],
+  [5, 'Error: all sessions refused the request'],
+] as const)
+  test(`HTTP/2: the result of a call after ${refusals} refused streams is "${expected}"`, async (t) => {
+    let streams = 0;
+    const server = createHttp2Server().on('stream', (stream) => {
+      if (streams++ < refusals) return stream.on('error', () => undefined).close(constants.NGHTTP2_REFUSED_STREAM);
+      stream.respond({ ':status': 200 });
+      stream.end('{}');
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.after(() => server.close());
+    const caller = newCaller(t, 'http2', `http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
+    assert.equal(await caller.call().catch(String), expected);
+  });
 
 test('an application with call-out reports its failed calls and serves meanwhile', async (t) => {
   const reports: string[] = [];

@@ -108,8 +108,10 @@ function askStream(
     stream.on('trailers', (trailers) => (isComplete = trailers['grpc-status'] === '0'));
     stream.on('data', (chunk: string) => (body += chunk));
     stream.on('end', () => (ended = true));
-    stream.on('error', reject).on('close', () => {
-      if (stream.rstCode === constants.NGHTTP2_REFUSED_STREAM) resolve('refused');
+    const isRefused = (): boolean => stream.rstCode === constants.NGHTTP2_REFUSED_STREAM;
+    stream.on('error', (error) => (isRefused() ? resolve('refused') : reject(error)));
+    stream.on('close', () => {
+      if (isRefused()) resolve('refused');
       else if (ended && isComplete && stream.rstCode === constants.NGHTTP2_NO_ERROR) resolve({ status, body });
       else reject(new Error(`reset with ${stream.rstCode} after ${body.length} bytes`));
     });
