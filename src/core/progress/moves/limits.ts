@@ -1,7 +1,7 @@
 // How many moves may run at the same time, and how many may fail.
 import { mostRunning } from '../../rollout/fleet/index.ts';
 import { failureCounter, isFailure, mostFailures, type Stop } from '../index.ts';
-import { isUrgent, type Move, type Pending } from './pending.ts';
+import { isUrgent, type Move, type Pending, stopKey } from './pending.ts';
 
 /** If fewer namespaces have all places, each further one can still move one pod. */
 const fewestNamespaces = 25;
@@ -33,14 +33,35 @@ export function hasRoom(move: Move, running: readonly Move[], draining: Readonly
 
 const namespacesOf = (moves: readonly Move[]): number => new Set(moves.map(({ namespace }) => namespace)).size;
 
-/** Until a pod has moved to a revision, only as many pods try it as may still fail. Slow moves do not count. */
-export function mayFail(move: Move, running: readonly Move[], failures: ReturnType<typeof failureCounter>): boolean {
-  const { namespace, to, beganMs } = move;
-  const tries = running.filter(
-    (each) => each.reason !== 'interrupted' && each.to === to && beganMs - each.beganMs < slowMs,
-  );
-  const own = tries.filter((each) => each.namespace === namespace);
-  return tries.length + failures.namespaces(to) < mostFailures && own.length + failures.workloads(move) < mostFailures;
+/** The last move of each workload that has succeeded lately, by `stopKey`. */
+export type Successes = ReadonlyMap<string, { readonly to: string; readonly atMs: number }>;
+
+/** After a pause, other workloads move, and the configuration may have changed. So the limit begins again at three. */
+const successLastsMs = 600_000;
+
+const recent = (successes: Successes, nowMs: number) =>
+  successes.entries().filter(([, { atMs }]) => nowMs - atMs < successLastsMs);
+
+export function withSuccess(successes: Successes, move: Move, nowMs: number): Successes {
+  return new Map(recent(successes, nowMs)).set(stopKey(move), { to: move.to, atMs: nowMs });
+}
+
+/**
+ * Slow start: as many pods try a revision at a time as may still fail, plus one for each workload that has succeeded lately.
+ * One success proves little, because that pod may have no readiness probe, and failures take longer. Slow moves do not count.
+ */
+export function slowStartTest(stops: readonly Stop[], successes: Successes, nowMs: number) {
+  const failures = failureCounter(stops);
+  const succeeded = Map.groupBy(recent(successes, nowMs), ([, { to }]) => to);
+  return (move: Move, running: readonly Move[]): boolean => {
+    const { namespace, to } = move;
+    const most = mostFailures + (succeeded.get(to)?.length ?? 0);
+    const tries = running.filter(
+      (each) => each.reason !== 'interrupted' && each.to === to && nowMs - each.beganMs < slowMs,
+    );
+    const own = tries.filter((each) => each.namespace === namespace);
+    return tries.length + failures.namespaces(to) < most && own.length + failures.workloads(move) < most;
+  };
 }
 
 /** A failure that stops other pods stays when its own workload is held or deleted. Otherwise each hold would let the next workload fail. */

@@ -87,6 +87,15 @@ class Cluster {
     }
   }
 
+  /** In each round, all pods that begin succeed. Returns their numbers. */
+  succeed(rounds: number): readonly number[] {
+    return Array.from({ length: rounds }, () => {
+      const { length } = this.pass();
+      this.end(moved);
+      return length;
+    });
+  }
+
   /** All running moves wait for connections. */
   drain(): void {
     this.schedule = this.schedule.running.reduce(markDraining, this.schedule);
@@ -378,10 +387,9 @@ test('the mover continues a pod whose own proxy `fairway move` has closed', () =
 test('upgrades that take long do not delay a hold', () => {
   const cluster = new Cluster(
     {},
-    ['a', 'b', 'c'].flatMap((namespace) => workloads(30, namespace)),
+    ['a', 'b', 'c'].flatMap((namespace) => workloads(60, namespace)),
   );
-  cluster.pass();
-  cluster.end(moved);
+  cluster.succeed(5);
   assert.equal(cluster.pass().length, 50);
   cluster.put('held/a/0', older);
   assert.deepEqual(cluster.pass(), ['held/a/0']);
@@ -458,11 +466,30 @@ for (const namespace of ['held', 'shop'])
   });
 
 test('many namespaces get no further places', () => {
-  const pods = Array.from({ length: 60 }, (_, i) => `n${i}/w/0`);
+  const pods = Array.from({ length: 160 }, (_, i) => `n${i}/w/0`);
   const cluster = new Cluster({}, pods);
-  cluster.pass();
-  cluster.end(moved);
+  cluster.succeed(5);
   assert.equal(cluster.pass().length, 50);
+});
+
+test('a workload that succeeds lets only one more pod try the revision, however many pods it has', () => {
+  const cluster = new Cluster({}, ['shop/a/0', 'shop/a/1', 'shop/a/2', 'shop/a/3', ...workloads(9)]);
+  const running = Array.from({ length: 4 }, () => {
+    cluster.pass();
+    const { running } = cluster.schedule;
+    cluster.end(
+      moved,
+      running.filter(({ name }) => name === 'a'),
+    );
+    return running.length;
+  });
+  assert.deepEqual(running, [3, 4, 4, 4]);
+});
+
+test('successes double the moves at a time, and count for ten minutes', () => {
+  const cluster = new Cluster({}, workloads(99));
+  assert.deepEqual(cluster.succeed(3), [3, 6, 12]);
+  assert.equal(cluster.pass(600_000).length, 3);
 });
 
 test('three moves that never end do not stop an upgrade', () => {

@@ -9,9 +9,9 @@
 import { moveCostMs, type Wave, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
-import { failureCounter, isFailure, type MoverState, type Stop } from '../index.ts';
+import { isFailure, type MoverState, type Stop } from '../index.ts';
 import { beginTimes, wavesOf } from './due.ts';
-import { hasRoom, mayFail, stopsOthersTest } from './limits.ts';
+import { hasRoom, type Successes, slowStartTest, stopsOthersTest, withSuccess } from './limits.ts';
 import { isUrgent, type Move, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
 import { noTurns, type Turns, takeTurns, turnRanks } from './turns.ts';
 
@@ -50,8 +50,7 @@ export interface Schedule {
   readonly draining: ReadonlySet<string>;
   /** Pods that were tried and are still pending, by `triedKey`. */
   readonly tried: ReadonlyMap<string, Try>;
-  /** The revisions to which a pod has moved. */
-  readonly proven: ReadonlySet<string>;
+  readonly successes: Successes;
   /** The moves so far have used up `proxiesPerMinute` until then. */
   readonly spentUntilMs: number;
   readonly turns: Turns;
@@ -63,7 +62,7 @@ const backOff = { firstMs: 5000, longestMs: 3_600_000 };
 
 export function firstSchedule(saved: MoverState | undefined, nowMs: number): Schedule {
   const { waves = [], stops = [] } = saved ?? {};
-  const idle = { running: [], draining: new Set<string>(), tried: new Map(), proven: new Set<string>() };
+  const idle = { running: [], draining: new Set<string>(), tried: new Map(), successes: new Map() };
   return { waves, stops, ...idle, turns: noTurns, spentUntilMs: nowMs };
 }
 
@@ -78,11 +77,10 @@ export function nextMoves(
   const running = [...schedule.running];
   // An idle mover saves up only for one pass.
   let spentUntilMs = Math.max(schedule.spentUntilMs, nowMs - passMs - costMs);
-  const failures = failureCounter(schedule.stops);
+  const mayTry = slowStartTest(schedule.stops, schedule.successes, nowMs);
   for (const move of candidates(rules, schedule, pending, nowMs)) {
     if (spentUntilMs + costMs > nowMs) break;
-    const isFirstTry = !isUrgent(move) && !schedule.proven.has(move.to);
-    if (!hasRoom(move, running, schedule.draining) || (isFirstTry && !mayFail(move, running, failures))) continue;
+    if (!hasRoom(move, running, schedule.draining) || !(isUrgent(move) || mayTry(move, running))) continue;
     running.push(move);
     spentUntilMs += costMs;
   }
@@ -176,7 +174,7 @@ export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowM
     running: schedule.running.filter((each) => each !== move),
     draining: new Set(schedule.draining.values().filter((uid) => uid !== move.pod.uid)),
     tried: new Map([...schedule.tried, ...keys.map((each) => [each, next] as const)]),
-    proven: result.kind === 'moved' ? new Set(schedule.proven).add(move.to) : schedule.proven,
+    successes: result.kind === 'moved' ? withSuccess(schedule.successes, move, nowMs) : schedule.successes,
     stops: stopsAfter(schedule.stops, move, result),
   };
 }
