@@ -24,5 +24,5 @@ for (const [config, isHidden] of [
   ['ssh://git@example.com/mesh.git?ref=main', false],
 ] as const)
   test(`a hint ${isHidden ? 'hides' : 'repeats'} the address ${config}`, () => {
-    assert.equal(ruleFlags({ config }) === ' --config ADDRESS', isHidden);
+    assert.equal(ruleFlags({ config }) === ' --config YOUR_CONFIG_ADDRESS', isHidden);
   });

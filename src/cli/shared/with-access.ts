@@ -31,7 +31,7 @@ export interface RuleFlags {
 /** The flags that name the same rules in another command, each after a space. An address with a password or a signature becomes a placeholder. */
 export function ruleFlags({ config = '.', cluster }: RuleFlags): string {
   const isSecret = /https?:\/\/[^/]*@|:\/\/[^/]*:[^/]*@|\?(?!ref=[^&]*$)/.test(config);
-  const shown = isSecret ? 'ADDRESS' : config;
+  const shown = isSecret ? 'YOUR_CONFIG_ADDRESS' : config;
   return shellFlag('config', shown === '.' ? '' : shown) + shellFlag('cluster', cluster);
 }
 

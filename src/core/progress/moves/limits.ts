@@ -64,10 +64,10 @@ export function slowStartTest(stops: readonly Stop[], successes: Successes, nowM
   };
 }
 
-/** A failure that stops other pods stays when its own workload is held or deleted. Otherwise each hold would let the next workload fail. */
+/** A failure that stops other upgrades stays when its own workload is held or deleted. Otherwise each hold would let the next workload fail. */
 export function stopsOthersTest(stops: readonly Stop[], pending: readonly Pending[]): (stop: Stop) => boolean {
   const { isStopped, isStoppedForAll } = failureCounter(stops);
   const keyOf = ({ namespace, to }: Stop | Pending): string => (isStoppedForAll(to) ? to : `${namespace}/${to}`);
-  const stopped = new Set(pending.filter(isStopped).map(keyOf));
+  const stopped = new Set(pending.filter((each) => each.reason === 'upgrade' && isStopped(each)).map(keyOf));
   return (stop) => isFailure(stop) && stopped.has(keyOf(stop));
 }

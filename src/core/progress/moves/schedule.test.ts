@@ -218,6 +218,17 @@ for (const [where, pods] of [
     assert.deepEqual([cluster.pass(), cluster.schedule.stops], [[first], []]);
   });
 
+test('a held pod that cannot move does not keep the failures of a rollback, which would stop the next one', () => {
+  const cluster = new Cluster({}, ['a/w/0', 'b/w/0', 'c/w/0'], newer);
+  cluster.wanted = older;
+  cluster.pass();
+  cluster.end(failed);
+  for (const pod of ['a/w/0', 'b/w/0', 'c/w/0']) cluster.put(pod, older);
+  cluster.put('held/w/0', newer);
+  cluster.pass();
+  assert.deepEqual(cluster.schedule.stops, []);
+});
+
 test('a failure stops the other pods of the workload, but not its way back', () => {
   const cluster = new Cluster({}, ['shop/a/0', 'shop/a/1', 'shop/a/2']);
   for (const result of [moved, failed]) {

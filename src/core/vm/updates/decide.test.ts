@@ -209,6 +209,20 @@ test('removed machines stop their group only until an update has succeeded', () 
   assert.deepEqual([hintOf('old', 'upToDate'), hintOf('otherGroup')], [undefined, undefined]);
 });
 
+for (const [left, lost, share, begun] of [
+  [18, 2, '10%', 1],
+  [17, 3, '10%', 0],
+  [1, 1, '10%', 0],
+  [5, 5, '50%', 0],
+] as const)
+  test(`a rollback that has lost ${lost} of ${left + lost} machines at ${share} begins ${begun} more`, () => {
+    const tags = { ...tagged('1-2'), [tagKeys.updating]: '2026-01-04T23:57:00.000Z rollback' };
+    const removed = machinesOf(many(lost)).map((each) => ({ ...each, isHealthy: false, tags }));
+    const rules = { ...usual, mover: { ...defaultMover, ...limit(share) }, removed };
+    const { changes } = decideUpdates(machinesOf(Array.from({ length: left }, () => 'ahead')), rules, nowMs);
+    assert.equal(changes.filter((each) => each.tags[tagKeys.revision] === '1-2').length, begun);
+  });
+
 test('an update that does not end is reported with the error of its download', () => {
   const report = parseReport('{"isIdle": false, "downloadError": "no artifact"}');
   const machines = machinesOf(['silent']).map((each) => ({ ...each, report }));
