@@ -1,6 +1,7 @@
 // The real Envoy with configuration of the real istiod, through the agent, with both variants of xDS.
 import assert from 'node:assert/strict';
 import { before, type TestContext, test } from 'node:test';
+import { findDefect, type ReadAdmin } from '../../src/apps/shared/proxy-defects.ts';
 import { freePorts, hasLogged, type Scene, type SceneOptions, startScene, waitUntilReady } from '../envoy/scene.ts';
 import { activeCertificate, put, rootPath, tokenPath } from '../envoy/secure-scene.ts';
 import { startApp } from '../envoy/servers.ts';
@@ -79,6 +80,25 @@ test('after a restart of istiod, the agent reconnects and Envoy receives changes
   mesh.restart();
   await eventually('the stream has ended', hasLogged(scene.agent, 'the stream to the control plane ended'));
   await createService(scene, 'after');
+});
+
+test('a proxy for which istiod cannot fetch the keys of a JWT issuer has a defect', timeLimit, async (t) => {
+  const proxyWith = async (name: string, keys: object): Promise<ReadAdmin> => {
+    mesh.apply({
+      apiVersion: 'security.istio.io/v1',
+      kind: 'RequestAuthentication',
+      metadata: { name, namespace: 'shop' },
+      spec: { selector: { matchLabels: { app: name } }, jwtRules: [{ issuer: 'login.test', ...keys }] },
+    });
+    const scene = await started(t, { env: { POD_NAME: name, ISTIO_METAJSON_LABELS: JSON.stringify({ app: name }) } });
+    await eventually('the issuer', async () => (await admin(scene, '/config_dump')).includes('login.test'));
+    return async (path, onLines) => onLines(await admin(scene, path));
+  };
+  const old = await proxyWith('with-keys', { jwks: '{"keys":[{"kty":"oct","k":"a2V5"}]}' });
+  const fresh = await proxyWith('without-keys', { jwksUri: 'http://127.0.0.1:1/keys' });
+  assert.match((await findDefect({ old, fresh })) ?? '', /lacks the keys of the JWT issuer login\.test,/);
+  assert.equal(await findDefect({ old: fresh, fresh }), undefined);
+  assert.equal(await findDefect({ old, fresh: old }), undefined);
 });
 
 test('the DNS proxy receives the name table', timeLimit, async (t) => {

@@ -1,6 +1,6 @@
 // Finds ports, hosts and backends that a new gateway lacks. It is ready without them, for example if its istiod does not see a Gateway.
 import { escapeControls } from '../../core/std/escape-controls.ts';
-import { has, namesOf, type Proxies, type Query, type ReadAdmin, wildcardPorts, without } from './read-admin.ts';
+import { isSidecar, namesOf, type Proxies, type Query, type ReadAdmin, wildcardPorts, without } from './read-admin.ts';
 
 const routesPath = '/config_dump?resource=dynamic_route_configs';
 
@@ -20,7 +20,7 @@ const knownBackends: Query = ['/config_dump?resource=dynamic_active_clusters&mas
 
 /** Sidecars are not compared, because their listeners and hosts may differ. */
 export async function findGatewayDefect({ old, fresh, isRescue }: Proxies): Promise<string | undefined> {
-  if (await has(old, ['/listeners', /^(virtual(?:In|Out)bound)::/gm])) return undefined;
+  if (await isSidecar(old)) return undefined;
   const [port] = await without(await namesOf(old, wildcardPorts), fresh, wildcardPorts);
   if (port !== undefined)
     return `the new gateway does not listen on the port ${port}, but the old one does; check that its istiod sees the Gateway`;

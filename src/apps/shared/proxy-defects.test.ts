@@ -16,6 +16,12 @@ const list = (field: string, ...items: string[]): string =>
   ` "${field}": [\n${items.map((item) => `  "${item}"`).join(',\n')}\n ],\n "other": [\n  "b.test"\n ]\n`;
 const backend = '  "cluster": "outbound|80||web.team"\n';
 const withBackend = { route_configs: backend, active_clusters: backend.replace('cluster', 'name') };
+const issuers = (keys: Readonly<Record<string, string>>) => ({
+  active_state: Object.entries(keys)
+    .map(([name, key]) => `  "issuer": "${name}",\n  "inline_string": "{\\"n\\":\\"${key}\\"}"\n`)
+    .join(''),
+});
+const placeholder = 'T6cYL1_1mWHQLtOcbOgWV6HjhS0H';
 const silent: ReadAdmin = () => Promise.reject(new Error('no answer'));
 
 for (const [what, old, fresh, expected] of [
@@ -75,6 +81,13 @@ for (const [what, old, fresh, expected] of [
   ['both gateways lack its backend', { route_configs: backend }, { route_configs: backend }, /^none$/],
   ['the new gateway lacks an unused backend', { ...withBackend, route_configs: '' }, {}, /^none$/],
   ['the new sidecar lacks a port', { '/listeners': 'virtualInbound::0.0.0.0:15006\na::0.0.0.0:80\n' }, {}, /^none$/],
+  [
+    'the new one lacks the keys of one more issuer',
+    issuers({ a: placeholder, b: 'key', c: 'key' }),
+    issuers({ a: placeholder, b: 'other', c: placeholder }),
+    /keys of the JWT issuer c,/,
+  ],
+  ['only the new one has an issuer, without keys', {}, issuers({ a: placeholder }), /^none$/],
   ['both wait for a secret', { warming_secrets: named }, { warming_secrets: named }, /^none$/],
 ] as const)
   test(`findDefect if ${what}: ${expected.source}`, async () =>

@@ -3,6 +3,7 @@ import { detachText } from '../../core/std/detach.ts';
 import { escapeControls } from '../../core/std/escape-controls.ts';
 import { findAddressDefect, findMachineAddressDefect } from './address-defects.ts';
 import { findGatewayDefect } from './gateway-defects.ts';
+import { findLostKeys } from './jwt-defects.ts';
 import {
   counted,
   dumped,
@@ -52,7 +53,7 @@ export const oldProxyPaths: readonly string[] = Object.values(queries).map(([pat
 /** A defect that the old proxy has too does not count, because it would stop every rollback. Rejects if the new proxy does not answer. */
 export async function findDefect(proxies: Proxies): Promise<string | undefined> {
   const both = { ...proxies, old: lenient(proxies.old) };
-  return await firstOf(findLostConfiguration(both), findLostModule(both));
+  return await firstOf(findLostConfiguration(both), findLostModule(both), findLostKeys(both));
 }
 
 /** `findDefect` for two proxies of one machine or pod. */

@@ -31,6 +31,9 @@ export const wildcardPorts: Query = ['/listeners', /^.{1,256}?::(?:0\.0\.0\.0|\[
 
 export const has = async (read: ReadAdmin, query: Query): Promise<boolean> => (await namesOf(read, query)).size > 0;
 
+export const isSidecar = (read: ReadAdmin): Promise<boolean> =>
+  has(read, ['/listeners', /^(virtual(?:In|Out)bound)::/gm]);
+
 /** The pod is not trusted, and many pods move at the same time. */
 const [maxNames, maxCharacters] = [20_000, 2 ** 19];
 
