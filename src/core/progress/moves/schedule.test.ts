@@ -483,9 +483,9 @@ test('many namespaces get no further places', () => {
   assert.equal(cluster.pass().length, 50);
 });
 
-test('a workload that succeeds lets only one more pod try the revision, however many pods it has', () => {
+test('a workload that succeeds lets only one more pod try the revision, even if it has many pods', () => {
   const cluster = new Cluster({}, ['shop/a/0', 'shop/a/1', 'shop/a/2', 'shop/a/3', ...workloads(9)]);
-  const running = Array.from({ length: 4 }, () => {
+  const counts = Array.from({ length: 4 }, () => {
     cluster.pass();
     const { running } = cluster.schedule;
     cluster.end(
@@ -494,7 +494,7 @@ test('a workload that succeeds lets only one more pod try the revision, however 
     );
     return running.length;
   });
-  assert.deepEqual(running, [3, 4, 4, 4]);
+  assert.deepEqual(counts, [3, 4, 4, 4]);
 });
 
 test('successes double the moves at a time, and count for ten minutes', () => {
