@@ -104,9 +104,13 @@ test('a backend that a gateway lacks is reported', timeLimit, async (t) => {
   const name = 'outbound|80||web.team';
   const [route, backend] = [routes('80', name), [cluster(name), endpoints(name, [1])]];
   const { read: old } = await startEnvoy(t, '1.40.0', route, ...backend);
-  for (const rest of [backend, [route]]) {
-    const { read: fresh } = await startEnvoy(t, '1.40.0', ...rest);
-    assert.match((await findDefect({ old, fresh })) ?? '', /no requests to outbound\|80\|\|web\.team,/);
+  for (const [rest, expected] of [
+    [backend, /no requests to outbound\|80\|\|web\.team,/],
+    [[route], /no requests to outbound\|80\|\|web\.team,/],
+    [[route, cluster(name), endpoints(name, [])], /no endpoints for outbound\|80\|\|web\.team,/],
+  ] as const) {
+    const { read: fresh } = await startEnvoy(t, envoyVersions[0], ...rest);
+    assert.match((await findDefect({ old, fresh })) ?? '', expected);
     assert.equal(await findDefect({ old: fresh, fresh: old }), undefined);
   }
 });

@@ -44,7 +44,7 @@ const loopback = '127.0.0.1';
 
 /** A cluster that gets its endpoints by EDS. */
 export function cluster(name: string, tls?: MeshTls): Resource {
-  const eds = encode([1, overAds]);
+  const eds = encode([1, overAds], [2, name]);
   const socket = tls && transportSocket('UpstreamTlsContext', encode([1, commonTls(tls)]));
   const connectTimeout = encode([1, 5]);
   return resource(types.cluster, name, encode([1, name], [2, edsType], [3, eds], [4, connectTimeout], [24, socket]));

@@ -3,20 +3,22 @@ import { type ProxyFacts, proxyName } from '../../core/sidecar/handover/index.ts
 import { isUnanswered, TransientError } from '../../core/std/errors.ts';
 import type { Labels } from '../../core/workload/index.ts';
 import { findInPlaceDefect, findMissingTunnel, type ReadAdmin } from '../shared/proxy-defects.ts';
-import type { PodMove } from './move-context.ts';
+import type { Proxies } from '../shared/read-admin.ts';
 import { adminPortOf, type PodPorts } from './observe.ts';
 import { mostAttempts } from './pod-client.ts';
 
 const tunnelKey = 'networking.istio.io/tunnel';
 
+type Leniency = Pick<Proxies, 'isRescue' | 'mayLoseHosts'>;
+
 export class DefectCheck {
   readonly #ports: PodPorts;
-  readonly #isRescue: boolean | undefined;
+  readonly #move: Leniency;
   readonly #found = new Map<string, string | undefined>();
   readonly #attempts = new Map<string, number>();
 
-  constructor(ports: PodPorts, { isRescue }: Pick<PodMove, 'isRescue'>) {
-    this.#isRescue = isRescue;
+  constructor(ports: PodPorts, { isRescue, mayLoseHosts }: Leniency) {
+    this.#move = { isRescue, mayLoseHosts };
     this.#ports = ports;
   }
 
@@ -58,10 +60,10 @@ export class DefectCheck {
   async #compare(name: string, oldName: string): Promise<string | undefined> {
     const errors: TransientError[] = [];
     const old = recordUnanswered(readAdminOf(this.#ports, oldName), errors);
-    const proxies = { old, fresh: readAdminOf(this.#ports, name), isRescue: this.#isRescue };
+    const proxies = { old, fresh: readAdminOf(this.#ports, name), ...this.#move };
     const defect = await findInPlaceDefect(proxies, oldName === proxyName ? old : readAdminOf(this.#ports, proxyName));
     const [error] = errors;
-    if (defect !== undefined || error === undefined || this.#isRescue === true) return defect;
+    if (defect !== undefined || error === undefined || this.#move.isRescue === true) return defect;
     const attempts = (this.#attempts.get(name) ?? 0) + 1;
     this.#attempts.set(name, attempts);
     if (attempts < mostAttempts) throw error;

@@ -11,6 +11,8 @@ export interface PodMove extends PodName {
   readonly injected: Pod;
   /** For the way back, a rollback or a hold. */
   readonly isRescue?: boolean;
+  /** See `Proxies`. */
+  readonly mayLoseHosts?: boolean;
 }
 
 export interface MoveContext extends Access {

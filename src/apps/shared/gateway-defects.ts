@@ -1,5 +1,6 @@
 // Finds ports, hosts and backends that a new gateway lacks. It is ready without them, for example if its istiod does not see a Gateway.
 import { escapeControls } from '../../core/std/escape-controls.ts';
+import { findLostEndpoints } from './endpoint-defects.ts';
 import { isSidecar, namesOf, type Proxies, type Query, type ReadAdmin, wildcardPorts, without } from './read-admin.ts';
 
 const routesPath = '/config_dump?resource=dynamic_route_configs';
@@ -18,16 +19,19 @@ const backendPattern = /^ *"(?:cluster|name)": "(outbound\|.{1,256})",?$/gm;
 const routedBackends: Query = [routesPath, backendPattern];
 const knownBackends: Query = ['/config_dump?resource=dynamic_active_clusters&mask=cluster.name', backendPattern];
 
+const ifDeleted = '; if it was deleted, restart the pod or run `fairway move --back --allow-config-loss`';
+
 /** Sidecars are not compared, because their listeners and hosts may differ. */
-export async function findGatewayDefect({ old, fresh, isRescue }: Proxies): Promise<string | undefined> {
-  if (await isSidecar(old)) return undefined;
+export async function findGatewayDefect({ old, fresh, isRescue, mayLoseHosts }: Proxies): Promise<string | undefined> {
+  if ((isRescue === true && mayLoseHosts === true) || (await isSidecar(old))) return undefined;
+  const wayOut = isRescue === true ? ifDeleted : '';
   const [port] = await without(await namesOf(old, wildcardPorts), fresh, wildcardPorts);
   if (port !== undefined)
-    return `the new gateway does not listen on the port ${port}, but the old one does; check that its istiod sees the Gateway`;
+    return `the new gateway does not listen on the port ${port}, but the old one does; check that its istiod sees the Gateway${wayOut}`;
   const host = await findHost({ old, fresh });
   // The route of one team must not keep all others on a bad revision.
   if (host === undefined) return isRescue === true ? undefined : await findBackendDefect({ old, fresh });
-  return `the new gateway does not serve ${escapeControls(host)}, but the old one does; check that its istiod sees the Gateway and the routes`;
+  return `the new gateway does not serve ${escapeControls(host)}, but the old one does; check that its istiod sees the Gateway and the routes${wayOut}`;
 }
 
 async function findHost({ old, fresh }: Proxies): Promise<string | undefined> {
@@ -42,8 +46,11 @@ async function findHost({ old, fresh }: Proxies): Promise<string | undefined> {
 async function findBackendDefect(proxies: Proxies): Promise<string | undefined> {
   const used = await namesOf(proxies.old, routedBackends);
   const lost = (await findLost(proxies, routedBackends, used)) ?? (await findLost(proxies, knownBackends, used));
-  if (lost === undefined) return undefined;
-  return `the new gateway sends no requests to ${escapeControls(lost)}, but the old one does; check that its istiod sees that Service and its routes, or try again if these have just changed`;
+  if (lost !== undefined)
+    return `the new gateway sends no requests to ${escapeControls(lost)}, but the old one does; check that its istiod sees that Service and its routes, or try again if these have just changed`;
+  const empty = await findLostEndpoints(proxies, used);
+  if (empty === undefined) return undefined;
+  return `the new gateway has no endpoints for ${escapeControls(empty)}, but the old one does; check that its istiod reaches all clusters, with \`istioctl remote-clusters\``;
 }
 
 /**

@@ -1,11 +1,10 @@
 // Finds issuers of JWTs whose keys a new proxy lacks. It gets ready without them, and then rejects every valid token.
 import { escapeControls } from '../../core/std/escape-controls.ts';
-import { isSidecar, namesOf, type Proxies, type Query, type ReadAdmin } from './read-admin.ts';
+import { followedBy, isSidecar, namesOf, type Proxies, type Query, type ReadAdmin } from './read-admin.ts';
 
 /** An istiod that cannot fetch a `jwksUri` sends a placeholder. These are parts of those that Istio has used (`BuildLocalJwks`). */
-const placeholders = ['RXJyb3ItSXN0aW9kRmFpbGVk', 'T6cYL1_1mWHQLtOcbOgWV6Hj', '0xObjM0UvS_oaazjpEYlAbwc'];
+const placeholder = /RXJyb3ItSXN0aW9kRmFpbGVk|T6cYL1_1mWHQLtOcbOgWV6Hj|0xObjM0UvS_oaazjpEYlAbwc/;
 const issuerField = /^ *"issuer": "(.{1,256})",?$/gm;
-const issuerOrPlaceholder = new RegExp(`${issuerField.source}|${placeholders.join('|')}`, 'gm');
 
 export async function findLostKeys({ old, fresh }: Proxies): Promise<string | undefined> {
   // The outbound listeners of a sidecar check no tokens, and can be very long.
@@ -18,14 +17,4 @@ export async function findLostKeys({ old, fresh }: Proxies): Promise<string | un
   return `the new proxy lacks the keys of the JWT issuer ${escapeControls(issuer)}, which the old one has; check that its istiod can fetch the jwksUri`;
 }
 
-/** Passes only the lines of issuers that a placeholder follows. */
-function withoutKeys(read: ReadAdmin): ReadAdmin {
-  return (path, onLines) => {
-    let line = '';
-    return read(path, (text) => {
-      for (const [match, issuer] of text.matchAll(issuerOrPlaceholder))
-        if (issuer === undefined) onLines(line);
-        else line = match;
-    });
-  };
-}
+const withoutKeys = (read: ReadAdmin): ReadAdmin => followedBy(read, issuerField, placeholder);

@@ -21,6 +21,11 @@ const issuers = (keys: Readonly<Record<string, string>>) => ({
     .map(([name, key]) => `  "issuer": "${name}",\n  "inline_string": "{\\"n\\":\\"${key}\\"}"\n`)
     .join(''),
 });
+const endpoints = (status: string, clusters = backend.replace('cluster', 'service_name')) => ({
+  eds_cluster_config: clusters,
+  ...withBackend,
+  endpoint_configs: `${backend.replace('cluster', 'cluster_name')}  "health_status": "${status}",\n`,
+});
 const placeholder = 'T6cYL1_1mWHQLtOcbOgWV6HjhS0H';
 const silent: ReadAdmin = () => Promise.reject(new Error('no answer'));
 
@@ -78,6 +83,9 @@ for (const [what, old, fresh, expected] of [
   ],
   ['the new gateway lacks a route', withBackend, { ...withBackend, route_configs: '' }, /no requests to .*web\.team,/],
   ['the new gateway lacks its backend', withBackend, { route_configs: backend }, /no requests to .*web\.team,/],
+  ['the new gateway lacks its endpoints', endpoints('HEALTHY'), endpoints(''), /no endpoints for .*web\.team,/],
+  ['the old gateway has only unhealthy endpoints', endpoints('UNHEALTHY'), endpoints(''), /^none$/],
+  ['the endpoints do not come from istiod', endpoints('HEALTHY', ''), endpoints('', ''), /^none$/],
   ['both gateways lack its backend', { route_configs: backend }, { route_configs: backend }, /^none$/],
   ['the new gateway lacks an unused backend', { ...withBackend, route_configs: '' }, {}, /^none$/],
   ['the new sidecar lacks a port', { '/listeners': 'virtualInbound::0.0.0.0:15006\na::0.0.0.0:80\n' }, {}, /^none$/],
@@ -101,6 +109,13 @@ test('the names of a hostile proxy are kept only up to a total length', async ()
       fresh: envoy({ active_secrets: names.toSpliced(index, 1).join(''), warming_secrets: names[index] ?? '' }),
     });
   assert.deepEqual([(await defectWithout(0))?.includes('secret 0x'), await defectWithout(2999)], [true, undefined]);
+});
+
+test('a gateway may lose a host only on its way back, and only if the user allows it', async () => {
+  const proxies = { old: envoy({ route_configs: list('domains', 'a.test') }), fresh: envoy({}) };
+  assert.match((await findDefect({ ...proxies, mayLoseHosts: true })) ?? '', /and the routes$/);
+  assert.match((await findDefect({ ...proxies, isRescue: true })) ?? '', /--back --allow-config-loss`$/);
+  assert.equal(await findDefect({ ...proxies, isRescue: true, mayLoseHosts: true }), undefined);
 });
 
 test('only the new proxy has to answer', async () => {

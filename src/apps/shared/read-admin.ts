@@ -9,6 +9,8 @@ export interface Proxies {
   readonly fresh: ReadAdmin;
   /** The change is a way back, a rollback or a hold. */
   readonly isRescue?: boolean | undefined;
+  /** The user accepts that a gateway loses ports and hosts on its way back. An old proxy without its istiod still has deleted ones. */
+  readonly mayLoseHosts?: boolean | undefined;
 }
 
 /** A path on the admin port, and a pattern whose group finds names in its answer. Without `^` it can be slow for a long line. */
@@ -53,6 +55,19 @@ export async function without(names: ReadonlySet<string>, read: ReadAdmin, query
   const left = new Set(names);
   if (left.size > 0) await scan(read, query, (name) => left.delete(name));
   return left;
+}
+
+/** Passes only the lines with a name that `marker` follows before the next name. `names` must match whole lines. */
+export function followedBy(read: ReadAdmin, names: RegExp, marker: RegExp): ReadAdmin {
+  const either = new RegExp(`(${names.source})|${marker.source}`, 'gm');
+  return (path, onLines) => {
+    let last = '';
+    return read(path, (text) => {
+      for (const [, line] of text.matchAll(either))
+        if (line === undefined) onLines(last);
+        else last = line;
+    });
+  };
 }
 
 export async function scan(read: ReadAdmin, [path, names]: Query, onName: (name: string) => unknown): Promise<void> {

@@ -6,6 +6,10 @@ import { hasRunningBridge, isDrained, recordOf } from '../../core/sidecar/handov
 import { listNames } from '../../core/std/list-names.ts';
 import type { Candidate } from './revision-warnings.ts';
 
+export function allowConfigLoss(prepared: Prepared): Prepared {
+  return prepared.kind === 'moves' ? { ...prepared, move: { ...prepared.move, mayLoseHosts: true } } : prepared;
+}
+
 /** Rollbacks and unfinished moves continue. */
 export function refuseConfigLoss({ pod, prepared }: Candidate, fleet = defaultFleet): Prepared {
   if (prepared.kind !== 'moves' || prepared.move.isRescue === true) return prepared;

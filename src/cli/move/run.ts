@@ -26,7 +26,7 @@ import type { Io } from '../shared/io.ts';
 import { noneIfForbidden } from '../shared/list-objects.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import { chooseNamespaces } from './choose-namespaces.ts';
-import { refuseConfigLoss } from './config-loss.ts';
+import { allowConfigLoss, refuseConfigLoss } from './config-loss.ts';
 import type { MoveFlags } from './flags.ts';
 import { readHoldObstacle, readWanted } from './holds.ts';
 import { type Interruptions, interruptions } from './interruptions.ts';
@@ -136,7 +136,8 @@ async function prepare(pod: Pod, wanted: Omit<Wanted, 'podHttp'>, call: Call, io
   const prepared =
     (isAllBack ? refuseUpgradeBack(pod, read?.fleet) : undefined) ??
     (await preparePod(connection, pod, { ...wanted, isUrgent, podHttp: connection.podHttp, nowMs: io.nowMs() }));
-  return { pod, prepared: flags.allowConfigLoss ? prepared : refuseConfigLoss({ pod, prepared }, read?.fleet) };
+  if (flags.allowConfigLoss) return { pod, prepared: allowConfigLoss(prepared) };
+  return { pod, prepared: refuseConfigLoss({ pod, prepared }, read?.fleet) };
 }
 
 /** After failures in several namespaces, the same would probably happen in the others. */

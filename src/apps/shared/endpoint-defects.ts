@@ -1,0 +1,36 @@
+// Finds backends for which a new gateway has no endpoints, for example because its istiod cannot read another cluster.
+import { followedBy, namesOf, type Proxies, type Query, type ReadAdmin, without } from './read-admin.ts';
+
+/** Other clusters find their hosts themselves, some only with the first request. */
+const servedByIstiod: Query = [
+  '/config_dump?resource=dynamic_active_clusters&mask=cluster.eds_cluster_config',
+  /^ *"service_name": "(.{1,256})",?$/gm,
+];
+const clusterField = /^ *"cluster_name": "(.{1,256})",?$/gm;
+
+/** Envoy builds each answer in memory, so it is not asked for all endpoints of the mesh. Istio limits a pattern to 32,768 instructions. */
+const clustersAtOnce = 50;
+
+/** The first of these clusters that has a healthy endpoint only in the old proxy. */
+export async function findLostEndpoints({ old, fresh }: Proxies, clusters: ReadonlySet<string>) {
+  const names = [...clusters.difference(await without(clusters, fresh, servedByIstiod))];
+  const [before, after] = [withEndpoints(old), withEndpoints(fresh)];
+  for (let i = 0; i < names.length; i += clustersAtOnce) {
+    const some = names.slice(i, i + clustersAtOnce);
+    const query = endpointsOf(some);
+    const empty = await without(new Set(some), after, query);
+    if (empty.size === 0) continue;
+    // The first endpoint may have arrived since the first request.
+    const [name] = await without(empty.intersection(await namesOf(before, query)), after, query);
+    if (name !== undefined) return name;
+  }
+  return undefined;
+}
+
+const withEndpoints = (read: ReadAdmin): ReadAdmin => followedBy(read, clusterField, /"health_status": "HEALTHY"/);
+
+function endpointsOf(clusters: readonly string[]): Query {
+  const pattern = clusters.map((name) => name.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')).join('|');
+  const path = `/config_dump?include_eds&resource=dynamic_endpoint_configs&name_regex=${encodeURIComponent(pattern)}`;
+  return [path, clusterField];
+}
