@@ -109,7 +109,7 @@ test('a backend that a gateway lacks is reported', timeLimit, async (t) => {
     [[route], /no requests to outbound\|80\|\|web\.team,/],
     [[route, cluster(name), endpoints(name, [])], /no endpoints for outbound\|80\|\|web\.team,/],
   ] as const) {
-    const { read: fresh } = await startEnvoy(t, envoyVersions[0], ...rest);
+    const { read: fresh } = await startEnvoy(t, '1.36.4', ...rest);
     assert.match((await findDefect({ old, fresh })) ?? '', expected);
     assert.equal(await findDefect({ old: fresh, fresh: old }), undefined);
   }
