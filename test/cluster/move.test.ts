@@ -100,6 +100,8 @@ const ownConfigs = [
   '{"discoveryAddress":"a:15012"}\n',
   '{ "discoveryAddress": "a:15012", "statusPort": 15020, "concurrency": 2 }',
   '{"tracing":{"zipkin":{"address":"$(HOST_IP):9411"}},"proxyAdminPort":15000,"proxyMetadata":{"A":"ä, b}"}}\n',
+  '{"drainDuration":"5s"}\n',
+  '{"concurrency":2,"drainDuration":"90s","terminationDrainDuration":"9s"}\n',
 ];
 
 let admin: Connection | undefined;
@@ -302,6 +304,7 @@ const refusedEdits: readonly (readonly [what: string, pod: string, from: RegExp,
   ['another field', 'web', /,\\"concurrency/, String.raw`,\"binaryPath\":\"/bin/sh\"$&`],
   ['joined fields', 'web', /,(\\"concurrency)/, '$1'],
   ['a missing field', 'web', /,\\"concurrency[^$]*/, ''],
+  ['YAML inside a duration', 'config-4', /30s/, String.raw`30s\",binaryPath: \"/bin/sh`],
   ['a changed value', 'config-3', /ä, b/, 'äb'],
   ['a variable as its address', 'web', /istiod-a-1:15012\\/, '$(OWN).x.test:1\\'],
   ['a control plane that is also its CA, without TLS', 'config-1', /a:15012/, 'x.test:15010'],

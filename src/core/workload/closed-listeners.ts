@@ -7,7 +7,7 @@ import { findRequest, longestHookSeconds } from './proxy-hook.ts';
 import { proxySettingSeconds } from './proxy-setting.ts';
 
 /** Istio's default for drainDuration. */
-const usualDrainMs = 45_000;
+export const usualDrainDurationMs = 45_000;
 
 interface Proxy {
   /** A native sidecar gets SIGTERM last, but its hook starts with that of the application. */
@@ -31,7 +31,7 @@ export function closedListeners(
 function closingsOf({ isNative, preStop = {}, proxyConfig }: Proxy, hookSeconds: number) {
   const never = Number.POSITIVE_INFINITY;
   const [quit, drain] = [/quitquitquit/, /drain_listeners/].map((path) => findRequest(preStop, path));
-  const drainSeconds = proxySettingSeconds(proxyConfig, 'drainDuration', usualDrainMs);
+  const drainSeconds = proxySettingSeconds(proxyConfig, 'drainDuration', usualDrainDurationMs);
   const startSeconds = drain?.afterSeconds ?? (isNative ? never : longestHookSeconds(preStop));
   return [
     { seconds: quit?.afterSeconds ?? never, hint: 'remove /quitquitquit from the preStop hook' },

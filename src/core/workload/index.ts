@@ -12,7 +12,7 @@ export {
 } from './agent-version.ts';
 export { boundPath, isEnvoyFilter, machineGroupKey, mayBeBound } from './bound-config.ts';
 export { selectorsByRevision } from './by-revision.ts';
-export { closedListeners } from './closed-listeners.ts';
+export { closedListeners, usualDrainDurationMs } from './closed-listeners.ts';
 export { customInjectionOf } from './custom-injection.ts';
 export { discoverySelectorsOf, discoveryText, hiddenNamespaces, type LabelChange, undiscovered } from './discovery.ts';
 export { type Evictable, unevictable } from './evictions.ts';

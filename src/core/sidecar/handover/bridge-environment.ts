@@ -26,7 +26,7 @@ const ownRest = Object.values(configFields).reduce(
   (text, field) => bind('t', text, `t.replace(t.find(${JSON.stringify(`${field},?`)}), "", 1)`),
   `${ownValue}.trim()`,
 );
-const configHead = String.raw`^\{("discoveryAddress":"${hostAndPort}",)?"proxyAdminPort":[0-9]+,"statusPort":[0-9]+(,|$)`;
+const configHead = String.raw`^\{("discoveryAddress":"${hostAndPort}",)?"proxyAdminPort":[0-9]+,"statusPort":[0-9]+(,"drainDuration":"[0-9]+s")?(,|$)`;
 /**
  * Agents read the configuration as YAML, in which one missing comma changes the meaning of all later quotes. So nothing is removed from the text of
  * the bridge: it must be the head that bridge.ts writes, the rest of the own configuration, and the start reference.

@@ -2,9 +2,10 @@
 // image, ports, drain, statistics and control plane it equals the pod's own proxy, which also keeps its settings. admission-policy.ts checks that, so that an account
 // that moves pods cannot run other programs in them.
 import { parseDurationMs } from '../../std/duration.ts';
-import { textAt } from '../../std/json.ts';
+import { asObject, textAt } from '../../std/json.ts';
 import { pick } from '../../std/pick.ts';
 import { parseQuantity } from '../../std/quantity.ts';
+import { preStopSeconds, usualDrainDurationMs } from '../../workload/index.ts';
 import { drainDeadlineMs } from '../proxy/index.ts';
 import { type BridgePorts, newBridgePorts } from './bridge-ports.ts';
 import { bridgePrefix, bridgesOf, type Container, type Pod, proxyOf, runningBridges, type Variable } from './pod.ts';
@@ -25,6 +26,7 @@ export const configFields = {
   discoveryAddress: '"discoveryAddress": *"[^"]*"',
   proxyAdminPort: '"proxyAdminPort": *[0-9]+',
   statusPort: '"statusPort": *[0-9]+',
+  drainDuration: '"drainDuration": *"[0-9a-z.]*"',
 } as const;
 
 /**
@@ -52,7 +54,7 @@ export const addedVariables = {
   MINIMUM_DRAIN_DURATION: '[0-9]+s',
 } as const;
 
-/** How long a signalled bridge stays without connections. A grace period can have hours, and the pod would wait for the bridge. */
+/** How long a signalled bridge stays without connections, after the pod's preStop hooks. A grace period can have hours, and the pod would wait for the bridge. */
 const longestIdleSeconds = 60;
 
 /**
@@ -72,7 +74,7 @@ export function bridgeFor(pod: Pod, injected: Pod): Container {
     name,
     env: [
       startVariable, // before the variable that refers to it
-      ...(own.env ?? []).flatMap((each) => variableFor(each, { own, wanted, ports }) ?? []),
+      ...(own.env ?? []).flatMap((each) => variableFor(each, { pod, own, wanted, ports }) ?? []),
       ...Object.entries(addedValues(pod, own, ports)).map(([key, value]) => ({ name: key, value })),
     ],
     // The same user, because Envoy shares its ports only with processes of that user.
@@ -85,16 +87,30 @@ export function bridgeFor(pod: Pod, injected: Pod): Container {
 
 /**
  * When the pod is deleted, the kubelet signals an ephemeral container at once: it has no hooks, and does not wait for the application as a native
- * sidecar does. So the bridge stays for a fixed time, and then while it has connections.
+ * sidecar does. So the bridge stays for this time, and then while it has connections.
  */
+function staySeconds({ spec }: Pod, own: Container): number {
+  const { terminationGracePeriodSeconds = 30, containers, initContainers = [] } = spec;
+  const configured = [textAt(configOf(own), 'terminationDrainDuration'), variableOf(own, 'MINIMUM_DRAIN_DURATION')];
+  const drain = Math.max(longestIdleSeconds, ...configured.map((text = '') => (parseDurationMs(text) ?? 0) / 1000));
+  const hooks = [...containers, ...initContainers].map((each) => preStopSeconds(asObject(each)));
+  return Math.ceil(Math.min(terminationGracePeriodSeconds, Math.max(...hooks) + drain));
+}
+
+/** Envoy closes its ports when `drainDuration` has passed since the signal. Undefined: Istio's default is long enough. */
+function drainDurationOf(pod: Pod, own: Container): string | undefined {
+  const configuredMs = parseDurationMs(textAt(configOf(own), 'drainDuration') ?? '');
+  const seconds = staySeconds(pod, own);
+  if (configuredMs === undefined && 1000 * seconds <= usualDrainDurationMs) return undefined;
+  return `${Math.max(seconds, Math.ceil((configuredMs ?? 0) / 1000))}s`;
+}
+
 function addedValues(
   pod: Pod,
   own: Container,
   ports: BridgePorts,
 ): Partial<Record<keyof typeof addedVariables, string>> {
   const { terminationGracePeriodSeconds = 30 } = pod.spec;
-  const configured = [textAt(configOf(own), 'terminationDrainDuration'), variableOf(own, 'MINIMUM_DRAIN_DURATION')];
-  const longest = Math.max(longestIdleSeconds, ...configured.map((text = '') => (parseDurationMs(text) ?? 0) / 1000));
   // The deadline of the pod's own proxy is shorter by the time of its hook.
   const deadline = `${drainDeadlineMs({ graceMs: 1000 * terminationGracePeriodSeconds, preStopMs: 0 }) / 1000}s`;
   return {
@@ -102,7 +118,7 @@ function addedValues(
     DNS_PROXY_ADDR: `localhost:${ports.dns}`, // the pod's own agent already uses the usual port
     EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true',
     ISTIO_METAJSON_FAIRWAY: countingMetadata,
-    MINIMUM_DRAIN_DURATION: `${Math.ceil(Math.min(terminationGracePeriodSeconds, longest))}s`,
+    MINIMUM_DRAIN_DURATION: `${staySeconds(pod, own)}s`,
   };
 }
 
@@ -138,34 +154,37 @@ function nextName({ spec, status }: Pod): string {
 }
 
 interface Proxies {
+  readonly pod: Pod;
   readonly own: Container;
   readonly wanted: Container;
   readonly ports: BridgePorts;
 }
 
 /** CA_ADDR stays, as in the pod's own proxy. So if that CA is down, the move fails before it has ended a proxy that still has a certificate. */
-function variableFor(variable: Variable, { own, wanted, ports }: Proxies): Variable | undefined {
+function variableFor(variable: Variable, proxies: Proxies): Variable | undefined {
   const { name, value = '', valueFrom } = variable;
   if (Object.hasOwn(addedVariables, name)) return undefined;
-  if (name === 'PROXY_CONFIG') return { name, value: configWith(value, variableOf(wanted, name) ?? '', ports) };
+  if (name === 'PROXY_CONFIG') return { name, value: configWith(value, proxies) };
   const resource = valueFrom?.resourceFieldRef?.resource;
   if (resource === undefined) return variable;
   // An ephemeral container has no resources, so the field would have the value of the whole node.
-  const limit = limitOf(own, resource.replace('limits.', ''));
+  const limit = limitOf(proxies.own, resource.replace('limits.', ''));
   return limit === undefined ? undefined : { name, value: limit };
 }
 
 /** Injectors write JSON. The policy requires these fields in this order and spelling, and then the rest of the text unchanged. */
-function configWith(own: string, wanted: string, ports: BridgePorts): string {
+function configWith(ownText: string, { pod, own, wanted, ports }: Proxies): string {
   const rest = Object.values(configFields).reduce(
     (text, field) => text.replace(new RegExp(`${field},?`), ''),
-    own.trim().replace(/^\{|\}$/g, ''),
+    ownText.trim().replace(/^\{|\}$/g, ''),
   );
-  const [address] = new RegExp(configFields.discoveryAddress).exec(wanted) ?? [];
+  const [address] = new RegExp(configFields.discoveryAddress).exec(variableOf(wanted, 'PROXY_CONFIG') ?? '') ?? [];
+  const drainDuration = drainDurationOf(pod, own);
   const fields = [
     address?.replace(/: +/, ':'),
     `"proxyAdminPort":${ports.admin}`,
     `"statusPort":${ports.status}`,
+    drainDuration && `"drainDuration":"${drainDuration}"`,
     rest.replace(/,\s*$/, ''),
   ];
   return `{${fields.filter((field = '') => field.trim() !== '').join(',')}${startReference}`;

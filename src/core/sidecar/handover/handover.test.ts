@@ -75,6 +75,23 @@ for (const [graceSeconds, env, expected] of [
     );
   });
 
+for (const [graceSeconds, sleep, config, stays, accepts] of [
+  [30, 20, '{}', '30s', undefined],
+  [3600, 0, '{}', '60s', '60s'],
+  [120, 90, '{}', '120s', '120s'],
+  [3600, 90, '{"drainDuration":"5s"}', '150s', '150s'],
+  [30, 0, '{"concurrency":2,"drainDuration":"2m"}', '30s', '120s'],
+] as const)
+  test(`a signalled bridge accepts connections for ${stays}: grace period ${graceSeconds} s, preStop ${sleep} s, ${config}`, () => {
+    const containers = [
+      { name: 'app', lifecycle: { preStop: { sleep: { seconds: sleep } } } },
+      { name: 'istio-proxy', env: [{ name: 'PROXY_CONFIG', value: config }] },
+    ];
+    const bridge = bridgeFor({ ...old, spec: { containers, terminationGracePeriodSeconds: graceSeconds } }, next);
+    const { MINIMUM_DRAIN_DURATION: minimum, PROXY_CONFIG: text = '' } = resolved(bridge, { [startKey]: '}' });
+    assert.deepEqual([minimum, (readYaml(text) as { drainDuration?: string }).drainDuration], [stays, accepts]);
+  });
+
 test('a bridge does not share its sockets with a bridge that still runs or may start', () => {
   const own = proxyOf(old) ?? assert.fail();
   const certificates = { name: 'workload-certs', mountPath: '/var/run/secrets/workload-spiffe-credentials' };
