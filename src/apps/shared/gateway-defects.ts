@@ -19,11 +19,12 @@ const backendPattern = /^ *"(?:cluster|name)": "(outbound\|.{1,256})",?$/gm;
 const routedBackends: Query = [routesPath, backendPattern];
 const knownBackends: Query = ['/config_dump?resource=dynamic_active_clusters&mask=cluster.name', backendPattern];
 
-const ifDeleted = '; if it was deleted, restart the pod or run `fairway move --back --allow-config-loss`';
+const ifDeleted =
+  '; if that server was deleted, restart the pod, or run `fairway move` with --back or a hold, and --allow-config-loss';
 
 /** Sidecars are not compared, because their listeners and hosts may differ. */
 export async function findGatewayDefect({ old, fresh, isRescue, mayLoseHosts }: Proxies): Promise<string | undefined> {
-  if ((isRescue === true && mayLoseHosts === true) || (await isSidecar(old))) return undefined;
+  if (mayLoseHosts === true || (await isSidecar(old))) return undefined;
   const wayOut = isRescue === true ? ifDeleted : '';
   const [port] = await without(await namesOf(old, wildcardPorts), fresh, wildcardPorts);
   if (port !== undefined)

@@ -4,7 +4,8 @@ import { followedBy, isSidecar, namesOf, type Proxies, type Query, type ReadAdmi
 
 /** An istiod that cannot fetch a `jwksUri` sends a placeholder. These are parts of those that Istio has used (`BuildLocalJwks`). */
 const placeholder = /RXJyb3ItSXN0aW9kRmFpbGVk|T6cYL1_1mWHQLtOcbOgWV6Hj|0xObjM0UvS_oaazjpEYlAbwc/;
-const issuerField = /^ *"issuer": "(.{1,256})",?$/gm;
+/** A rule without an issuer has only the name that istiod gives it, such as `origins-0`. */
+const issuerField = /^ *"(?:issuer": "|(?=origins-\d))(.{1,256}?)"(?:,|: \{)?$/gm;
 
 export async function findLostKeys({ old, fresh }: Proxies): Promise<string | undefined> {
   // The outbound listeners of a sidecar check no tokens, and can be very long.

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findDefect, findInPlaceDefect, findTrialDefect, type ReadAdmin } from './proxy-defects.ts';
+import { followedBy } from './read-admin.ts';
 
 /** The keys are parts of paths. test/envoy/defects.test.ts uses the answers of a real Envoy. */
 function envoy(answers: Readonly<Record<string, string>>): ReadAdmin {
@@ -95,6 +96,12 @@ for (const [what, old, fresh, expected] of [
     issuers({ a: placeholder, b: 'other', c: placeholder }),
     /keys of the JWT issuer c,/,
   ],
+  [
+    'the new one lacks the keys of a rule without an issuer',
+    { active_state: `${issuers({ a: 'key' }).active_state}  "origins-1": {\n` },
+    { active_state: `${issuers({ a: 'key' }).active_state}  "origins-1": {\n${placeholder}\n` },
+    /keys of the JWT issuer origins-1,/,
+  ],
   ['only the new one has an issuer, without keys', {}, issuers({ a: placeholder }), /^none$/],
   ['both wait for a secret', { warming_secrets: named }, { warming_secrets: named }, /^none$/],
 ] as const)
@@ -111,11 +118,18 @@ test('the names of a hostile proxy are kept only up to a total length', async ()
   assert.deepEqual([(await defectWithout(0))?.includes('secret 0x'), await defectWithout(2999)], [true, undefined]);
 });
 
-test('a gateway may lose a host only on its way back, and only if the user allows it', async () => {
-  const proxies = { old: envoy({ route_configs: list('domains', 'a.test') }), fresh: envoy({}) };
-  assert.match((await findDefect({ ...proxies, mayLoseHosts: true })) ?? '', /and the routes$/);
-  assert.match((await findDefect({ ...proxies, isRescue: true })) ?? '', /--back --allow-config-loss`$/);
-  assert.equal(await findDefect({ ...proxies, isRescue: true, mayLoseHosts: true }), undefined);
+test('a gateway may lose a host and its certificate on its way back if the user allows it', async () => {
+  const routes = { route_configs: list('domains', 'a.test') };
+  const proxies = { old: envoy(routes), fresh: envoy({ active_secrets: named }), isRescue: true };
+  assert.match((await findDefect(proxies)) ?? '', /--allow-config-loss$/);
+  const old = envoy({ ...routes, active_secrets: named, certs: host });
+  assert.equal(await findDefect({ ...proxies, old, mayLoseHosts: true }), undefined);
+});
+
+test('a line is passed once, even if many markers follow it', async () => {
+  const lines: string[] = [];
+  await followedBy(envoy({ '/': 'a\n! ! !\nb\nc\n!\n' }), /^\w$/, /!/)('/', (line) => lines.push(line));
+  assert.deepEqual(lines, ['a', 'c']);
 });
 
 test('only the new proxy has to answer', async () => {

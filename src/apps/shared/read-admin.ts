@@ -63,9 +63,11 @@ export function followedBy(read: ReadAdmin, names: RegExp, marker: RegExp): Read
   return (path, onLines) => {
     let last = '';
     return read(path, (text) => {
-      for (const [, line] of text.matchAll(either))
-        if (line === undefined) onLines(last);
-        else last = line;
+      for (const [, line] of text.matchAll(either)) {
+        // Each line is passed only once, because a hostile proxy can send a long one and many markers.
+        if (line === undefined && last !== '') onLines(last);
+        last = line ?? '';
+      }
     });
   };
 }

@@ -6,8 +6,10 @@ import { hasRunningBridge, isDrained, recordOf } from '../../core/sidecar/handov
 import { listNames } from '../../core/std/list-names.ts';
 import type { Candidate } from './revision-warnings.ts';
 
+/** Only on the way back may a gateway lose hosts. */
 export function allowConfigLoss(prepared: Prepared): Prepared {
-  return prepared.kind === 'moves' ? { ...prepared, move: { ...prepared.move, mayLoseHosts: true } } : prepared;
+  if (prepared.kind !== 'moves' || prepared.move.isRescue !== true) return prepared;
+  return { ...prepared, move: { ...prepared.move, mayLoseHosts: true } };
 }
 
 /** Rollbacks and unfinished moves continue. */

@@ -46,7 +46,7 @@ function withChoice(command: Command): Command {
     .option('--back', 'go back to the revision that the pods were created with')
     .option(
       '--allow-config-loss',
-      'also upgrade pods to which a policy, route or filter of Istio no longer applies then',
+      'also upgrade pods to which a policy, route or filter of Istio no longer applies then; with --back or a hold, let gateways lose hosts',
     );
 }
 

@@ -60,7 +60,9 @@ export function slowStartTest(stops: readonly Stop[], successes: Successes, nowM
       (each) => each.reason !== 'interrupted' && each.to === to && nowMs - each.beganMs < slowMs,
     );
     const own = tries.filter((each) => each.namespace === namespace);
-    return tries.length + failures.namespaces(to) < most && own.length + failures.workloads(move) < most;
+    // Otherwise a tenant could keep all places, with moves that neither fail nor succeed.
+    const taken = own.length === 0 ? namespacesOf(tries) : tries.length;
+    return taken + failures.namespaces(to) < most && own.length + failures.workloads(move) < most;
   };
 }
 

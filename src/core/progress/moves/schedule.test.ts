@@ -398,7 +398,7 @@ test('the mover continues a pod whose own proxy `fairway move` has closed', () =
 test('upgrades that take long do not delay a hold', () => {
   const cluster = new Cluster(
     {},
-    ['a', 'b', 'c'].flatMap((namespace) => workloads(60, namespace)),
+    ['a', 'b', 'c'].flatMap((namespace) => workloads(90, namespace)),
   );
   cluster.succeed(5);
   assert.equal(cluster.pass().length, 50);
@@ -495,6 +495,13 @@ test('a workload that succeeds lets only one more pod try the revision, even if 
     return running.length;
   });
   assert.deepEqual(counts, [3, 4, 4, 4]);
+});
+
+test('one namespace cannot keep all places of a slow start', () => {
+  const cluster = new Cluster({}, workloads(9));
+  assert.equal(cluster.pass().length, 3);
+  for (const namespace of ['a', 'b', 'c']) for (const pod of workloads(2, namespace)) cluster.put(pod, older);
+  assert.deepEqual(cluster.pass(), ['a/w0/0', 'b/w0/0']);
 });
 
 test('successes double the moves at a time, and count for ten minutes', () => {

@@ -213,9 +213,9 @@ for (const [left, lost, share, begun] of [
   [18, 2, '10%', 1],
   [17, 3, '10%', 0],
   [1, 1, '10%', 0],
-  [5, 5, '50%', 0],
+  [10, 7, '70%', 7],
 ] as const)
-  test(`a rollback that has lost ${lost} of ${left + lost} machines at ${share} begins ${begun} more`, () => {
+  test(`a rollback with ${left} healthy and ${lost} removed machines at ${share} begins ${begun} more`, () => {
     const tags = { ...tagged('1-2'), [tagKeys.updating]: '2026-01-04T23:57:00.000Z rollback' };
     const removed = machinesOf(many(lost)).map((each) => ({ ...each, isHealthy: false, tags }));
     const rules = { ...usual, mover: { ...defaultMover, ...limit(share) }, removed };

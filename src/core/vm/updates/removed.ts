@@ -36,7 +36,7 @@ export function removedIn(group: Group, kind: 'upgrade' | 'rollback'): readonly 
   );
   const hasWorked = (each: Machine): boolean => each.isHealthy && !isUpdating(each) && revisionOf(each) === target;
   // A rollback is urgent, so it goes on if only the machines of its first step are lost, and the next step leaves a healthy one.
-  const step = limitOf({ ...group, machines: [...machines, ...own] });
-  const tolerated = kind === 'rollback' && machines.filter(({ isHealthy }) => isHealthy).length > step ? step : 0;
+  const mayGoOn = kind === 'rollback' && machines.filter(({ isHealthy }) => isHealthy).length > limitOf(group);
+  const tolerated = mayGoOn ? limitOf({ ...group, machines: [...machines, ...own] }) : 0;
   return own.length <= tolerated || machines.some(hasWorked) ? [] : own;
 }
