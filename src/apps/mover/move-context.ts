@@ -11,7 +11,7 @@ export interface PodMove extends PodName {
   readonly injected: Pod;
   /** For the way back, a rollback or a hold. */
   readonly isRescue?: boolean;
-  /** See `Proxies`. */
+  /** On its way back, a gateway may lose ports and hosts (`--allow-config-loss`). */
   readonly mayLoseHosts?: boolean;
 }
 

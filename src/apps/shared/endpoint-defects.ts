@@ -1,7 +1,7 @@
 // Finds backends for which a new gateway has no endpoints, for example because its istiod cannot read another cluster.
 import { followedBy, namesOf, type Proxies, type Query, type ReadAdmin, without } from './read-admin.ts';
 
-/** Other clusters find their hosts themselves, some only with the first request. */
+/** The Envoy clusters that get their endpoints from istiod (EDS). The others find them by DNS or with the first request. */
 const servedByIstiod: Query = [
   '/config_dump?resource=dynamic_active_clusters&mask=cluster.eds_cluster_config',
   /^ *"service_name": "(.{1,256})",?$/gm,
@@ -11,7 +11,7 @@ const clusterField = /^ *"cluster_name": "(.{1,256})",?$/gm;
 /** Envoy builds each answer in memory, so it is not asked for all endpoints of the mesh. Istio limits a pattern to 32,768 instructions. */
 const clustersAtOnce = 50;
 
-/** The first of these clusters that has a healthy endpoint only in the old proxy. */
+/** The first of these Envoy clusters that has a healthy endpoint only in the old proxy. */
 export async function findLostEndpoints({ old, fresh }: Proxies, clusters: ReadonlySet<string>) {
   const names = [...clusters.difference(await without(clusters, fresh, servedByIstiod))];
   const [before, after] = [withEndpoints(old), withEndpoints(fresh)];

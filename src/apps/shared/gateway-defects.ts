@@ -20,7 +20,7 @@ const routedBackends: Query = [routesPath, backendPattern];
 const knownBackends: Query = ['/config_dump?resource=dynamic_active_clusters&mask=cluster.name', backendPattern];
 
 const ifDeleted =
-  '; if that server was deleted, restart the pod, or run `fairway move` with --back or a hold, and --allow-config-loss';
+  '; if that port or host was deleted, restart the pod, or go back with `fairway move` (--back or a hold) and add --allow-config-loss';
 
 /** Sidecars are not compared, because their listeners and hosts may differ. */
 export async function findGatewayDefect({ old, fresh, isRescue, mayLoseHosts }: Proxies): Promise<string | undefined> {

@@ -2,7 +2,7 @@
 import { escapeControls } from '../../core/std/escape-controls.ts';
 import { followedBy, isSidecar, namesOf, type Proxies, type Query, type ReadAdmin } from './read-admin.ts';
 
-/** An istiod that cannot fetch a `jwksUri` sends a placeholder. These are parts of those that Istio has used (`BuildLocalJwks`). */
+/** An istiod that cannot fetch a `jwksUri` sends a placeholder key. The pattern matches the three that Istio has used (`BuildLocalJwks`). */
 const placeholder = /RXJyb3ItSXN0aW9kRmFpbGVk|T6cYL1_1mWHQLtOcbOgWV6Hj|0xObjM0UvS_oaazjpEYlAbwc/;
 /** A rule without an issuer has only the name that istiod gives it, such as `origins-0`. */
 const issuerField = /^ *"(?:issuer": "|(?=origins-\d))(.{1,256}?)"(?:,|: \{)?$/gm;

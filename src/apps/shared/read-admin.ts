@@ -9,7 +9,7 @@ export interface Proxies {
   readonly fresh: ReadAdmin;
   /** The change is a way back, a rollback or a hold. */
   readonly isRescue?: boolean | undefined;
-  /** The user accepts that a gateway loses ports and hosts on its way back. An old proxy without its istiod still has deleted ones. */
+  /** The user accepts that a gateway loses ports and hosts on its way back. A proxy whose istiod is down still has the deleted ones. */
   readonly mayLoseHosts?: boolean | undefined;
 }
 
@@ -57,7 +57,7 @@ export async function without(names: ReadonlySet<string>, read: ReadAdmin, query
   return left;
 }
 
-/** Passes only the lines with a name that `marker` follows before the next name. `names` must match whole lines. */
+/** Filters an answer. It keeps a line that matches `names` if `marker` comes before the next such line. `names` must match whole lines. */
 export function followedBy(read: ReadAdmin, names: RegExp, marker: RegExp): ReadAdmin {
   const either = new RegExp(`(${names.source})|${marker.source}`, 'gm');
   return (path, onLines) => {

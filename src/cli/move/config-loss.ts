@@ -6,7 +6,7 @@ import { hasRunningBridge, isDrained, recordOf } from '../../core/sidecar/handov
 import { listNames } from '../../core/std/list-names.ts';
 import type { Candidate } from './revision-warnings.ts';
 
-/** Only on the way back may a gateway lose hosts. */
+/** A gateway may lose hosts only on the way back. */
 export function allowConfigLoss(prepared: Prepared): Prepared {
   if (prepared.kind !== 'moves' || prepared.move.isRescue !== true) return prepared;
   return { ...prepared, move: { ...prepared.move, mayLoseHosts: true } };

@@ -36,7 +36,7 @@ const namespacesOf = (moves: readonly Move[]): number => new Set(moves.map(({ na
 /** The last move of each workload that has succeeded lately, by `stopKey`. */
 export type Successes = ReadonlyMap<string, { readonly to: string; readonly atMs: number }>;
 
-/** After a pause, other workloads move, and the configuration may have changed. So the limit begins again at three. */
+/** An old success says little, because the configuration may have changed since. */
 const successLastsMs = 600_000;
 
 const recent = (successes: Successes, nowMs: number) =>
@@ -47,7 +47,7 @@ export function withSuccess(successes: Successes, move: Move, nowMs: number): Su
 }
 
 /**
- * Slow start: as many pods try a revision at a time as may still fail, plus one for each workload that has succeeded lately.
+ * Slow start: three pods try a revision at a time. Each workload that has succeeded lately adds a place, and failures take places away.
  * One success proves little, because that pod may have no readiness probe, and failures take longer. Slow moves do not count.
  */
 export function slowStartTest(stops: readonly Stop[], successes: Successes, nowMs: number) {
@@ -60,7 +60,7 @@ export function slowStartTest(stops: readonly Stop[], successes: Successes, nowM
       (each) => each.reason !== 'interrupted' && each.to === to && nowMs - each.beganMs < slowMs,
     );
     const own = tries.filter((each) => each.namespace === namespace);
-    // Otherwise a tenant could keep all places, with moves that neither fail nor succeed.
+    // For a namespace without a place, each other namespace counts once. Otherwise one tenant could keep all places.
     const taken = own.length === 0 ? namespacesOf(tries) : tries.length;
     return taken + failures.namespaces(to) < most && own.length + failures.workloads(move) < most;
   };

@@ -218,7 +218,7 @@ for (const [where, pods] of [
     assert.deepEqual([cluster.pass(), cluster.schedule.stops], [[first], []]);
   });
 
-test('a held pod that cannot move does not keep the failures of a rollback, which would stop the next one', () => {
+test('the failures of a rollback are forgotten even if a held pod still has to move', () => {
   const cluster = new Cluster({}, ['a/w/0', 'b/w/0', 'c/w/0'], newer);
   cluster.wanted = older;
   cluster.pass();

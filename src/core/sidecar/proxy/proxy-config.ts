@@ -5,6 +5,7 @@ import { readFirstValue, YamlError } from '../../formats/yaml/index.ts';
 import { parseDurationMs } from '../../std/duration.ts';
 import type { Problem } from '../../std/errors.ts';
 import { isObject, type JsonObject, objectAt, textAt, textsAt } from '../../std/json.ts';
+import { usualDrainDurationMs } from '../../workload/index.ts';
 import { mergeProxyConfig, proxyDefaults, type ReportInvalid } from '../mesh/index.ts';
 
 export interface ProxyConfig {
@@ -96,7 +97,7 @@ function proxyConfigOf(raw: JsonObject, problems: Problem[]): ProxyConfig {
     configPath: read.text('configPath'),
     binaryPath: read.text('binaryPath'),
     serviceCluster: read.text('serviceCluster'),
-    drainMs: read.duration('drainDuration') ?? 45_000,
+    drainMs: read.duration('drainDuration') ?? usualDrainDurationMs,
     terminationDrainMs: read.duration('terminationDrainDuration') ?? 5000,
     adminPort: read.integer('proxyAdminPort', 65_535) ?? 0,
     statusPort: read.integer('statusPort', 65_535) ?? 0,
