@@ -1,6 +1,7 @@
 // The answers of a real Envoy show which part of its configuration it has rejected.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { findSidecarEndpointDefect } from '../../src/apps/shared/endpoint-defects.ts';
 import { findDefect, type ReadAdmin } from '../../src/apps/shared/proxy-defects.ts';
 import { encode } from '../../src/core/formats/wire/index.ts';
 import {
@@ -113,4 +114,21 @@ test('a backend that a gateway lacks is reported', timeLimit, async (t) => {
     assert.match((await findDefect({ old, fresh })) ?? '', expected);
     assert.equal(await findDefect({ old: fresh, fresh: old }), undefined);
   }
+});
+
+test('a sidecar needs endpoints only for a Service that the old one has called', timeLimit, async (t) => {
+  const name = 'outbound|80||web.team';
+  const [port = 0, otherPort = 0, backendPort = 0] = await freePorts(3);
+  const sidecar = (at: number, backends: readonly number[]) => [
+    listener('virtualOutbound', { port: at, routes: 'out', direction: 'outbound' }),
+    routes('out', name),
+    cluster(name),
+    endpoints(name, backends),
+  ];
+  const { read: old } = await startEnvoy(t, '1.36.4', ...sidecar(port, [backendPort]));
+  const { read: fresh } = await startEnvoy(t, '1.40.0', ...sidecar(otherPort, []));
+  assert.equal(await findSidecarEndpointDefect({ old, fresh }), undefined);
+  await (await fetch(`http://127.0.0.1:${port}`)).text();
+  assert.match((await findSidecarEndpointDefect({ old, fresh })) ?? '', /no endpoints for outbound\|80\|\|web\.team,/);
+  assert.equal(await findSidecarEndpointDefect({ old, fresh: old }), undefined);
 });

@@ -2,6 +2,7 @@
 import { type ProxyFacts, proxyName } from '../../core/sidecar/handover/index.ts';
 import { isUnanswered, TransientError } from '../../core/std/errors.ts';
 import type { Labels } from '../../core/workload/index.ts';
+import { findSidecarEndpointDefect } from '../shared/endpoint-defects.ts';
 import { findInPlaceDefect, findMissingTunnel, type ReadAdmin } from '../shared/proxy-defects.ts';
 import type { Proxies } from '../shared/read-admin.ts';
 import { adminPortOf, type PodPorts } from './observe.ts';
@@ -59,11 +60,14 @@ export class DefectCheck {
   /** A rescue does not wait for an old proxy that hangs. @throws TransientError if the comparison has to be repeated */
   async #compare(name: string, oldName: string): Promise<string | undefined> {
     const errors: TransientError[] = [];
-    const old = recordUnanswered(readAdminOf(this.#ports, oldName), errors);
-    const proxies = { old, fresh: readAdminOf(this.#ports, name), ...this.#move };
-    const defect = await findInPlaceDefect(proxies, oldName === proxyName ? old : readAdminOf(this.#ports, proxyName));
+    const proxies = { old: readAdminOf(this.#ports, oldName), fresh: readAdminOf(this.#ports, name), ...this.#move };
+    const old = recordUnanswered(proxies.old, errors);
+    const own = oldName === proxyName ? old : readAdminOf(this.#ports, proxyName);
+    const defect = await findInPlaceDefect({ ...proxies, old }, own);
     const [error] = errors;
-    if (defect !== undefined || error === undefined || this.#move.isRescue === true) return defect;
+    if (defect !== undefined || this.#move.isRescue === true) return defect;
+    // This check can be slow, so it comes last. The pod's own proxy has the istiod of its bridge, and does not need it.
+    if (error === undefined) return name === proxyName ? undefined : await findSidecarEndpointDefect(proxies);
     const attempts = (this.#attempts.get(name) ?? 0) + 1;
     this.#attempts.set(name, attempts);
     if (attempts < mostAttempts) throw error;

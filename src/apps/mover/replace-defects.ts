@@ -1,6 +1,7 @@
 // Compares the proxies of new pods with that of the pod that they replace, because an Envoy can be ready although it has rejected its routes.
 import { type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
+import { findSidecarEndpointDefect } from '../shared/endpoint-defects.ts';
 import { findDefect, type ReadAdmin } from '../shared/proxy-defects.ts';
 import type { Proxies } from '../shared/read-admin.ts';
 import { readAdminOf, recordUnanswered } from './defect-check.ts';
@@ -36,8 +37,9 @@ export class SuccessorCheck {
     try {
       const { isRescue } = this.#old;
       const errors: TransientError[] = [];
-      const old = recordUnanswered(this.#admin(this.#old), errors);
-      const defect = await findDefect({ old, fresh: this.#admin(pod), isRescue });
+      const proxies = { old: this.#admin(this.#old), fresh: this.#admin(pod), isRescue };
+      const old = recordUnanswered(proxies.old, errors);
+      const defect = (await findDefect({ ...proxies, old })) ?? (await findSidecarEndpointDefect(proxies));
       if (defect === undefined && errors[0] !== undefined && isRescue !== true) throw errors[0];
       this.#errors.delete(pod.name);
       if (defect === undefined) this.#attempts.set(pod.name, mostChecks);

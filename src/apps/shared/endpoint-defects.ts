@@ -1,5 +1,7 @@
-// Finds backends for which a new gateway has no endpoints, for example because its istiod cannot read another cluster.
-import { followedBy, namesOf, type Proxies, type Query, type ReadAdmin, without } from './read-admin.ts';
+// Finds backends for which a new proxy has no endpoints, for example because its istiod cannot read another cluster.
+import { TransientError } from '../../core/std/errors.ts';
+import { escapeControls } from '../../core/std/escape-controls.ts';
+import { followedBy, isSidecar, namesOf, type Proxies, type Query, type ReadAdmin, without } from './read-admin.ts';
 
 /** The Envoy clusters that get their endpoints from istiod (EDS). The others find them by DNS or with the first request. */
 const servedByIstiod: Query = [
@@ -11,8 +13,30 @@ const clusterField = /^ *"cluster_name": "(.{1,256})",?$/gm;
 /** Envoy builds each answer in memory, so it is not asked for all endpoints of the mesh. Istio limits a pattern to 32,768 instructions. */
 const clustersAtOnce = 50;
 
-/** The first of these Envoy clusters that has a healthy endpoint only in the old proxy. */
-export async function findLostEndpoints({ old, fresh }: Proxies, clusters: ReadonlySet<string>) {
+const called: Query = ['/clusters', /^(outbound\|[^:\n]{1,256})::.{1,256}::cx_total::[1-9]/gm];
+
+/**
+ * A sidecar can have all Services of the mesh, so only those count that the old one has called.
+ * In a large mesh Envoy may not list them in time. That must not stop every move, so the check is then skipped.
+ */
+export async function findSidecarEndpointDefect(proxies: Proxies): Promise<string | undefined> {
+  try {
+    if (proxies.isRescue === true || !(await isSidecar(proxies.old))) return undefined;
+    return await findEndpointDefect(proxies, await namesOf(proxies.old, called));
+  } catch (error) {
+    if (error instanceof TransientError) return undefined;
+    throw error;
+  }
+}
+
+/** Reports the first of these Envoy clusters that has a healthy endpoint only in the old proxy. */
+export async function findEndpointDefect(proxies: Proxies, clusters: ReadonlySet<string>): Promise<string | undefined> {
+  const name = await findLostEndpoints(proxies, clusters);
+  if (name === undefined) return undefined;
+  return `the new proxy has no endpoints for ${escapeControls(name)}, but the old one does; check that its istiod reaches all clusters, with \`istioctl remote-clusters\`, or restart the pod if that Service has no pods`;
+}
+
+async function findLostEndpoints({ old, fresh }: Proxies, clusters: ReadonlySet<string>) {
   const names = [...clusters.difference(await without(clusters, fresh, servedByIstiod))];
   const [before, after] = [withEndpoints(old), withEndpoints(fresh)];
   for (let i = 0; i < names.length; i += clustersAtOnce) {

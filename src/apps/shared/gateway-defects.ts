@@ -1,6 +1,6 @@
 // Finds ports, hosts and backends that a new gateway lacks. It is ready without them, for example if its istiod does not see a Gateway.
 import { escapeControls } from '../../core/std/escape-controls.ts';
-import { findLostEndpoints } from './endpoint-defects.ts';
+import { findEndpointDefect } from './endpoint-defects.ts';
 import { isSidecar, namesOf, type Proxies, type Query, type ReadAdmin, wildcardPorts, without } from './read-admin.ts';
 
 const routesPath = '/config_dump?resource=dynamic_route_configs';
@@ -49,9 +49,7 @@ async function findBackendDefect(proxies: Proxies): Promise<string | undefined> 
   const lost = (await findLost(proxies, routedBackends, used)) ?? (await findLost(proxies, knownBackends, used));
   if (lost !== undefined)
     return `the new gateway sends no requests to ${escapeControls(lost)}, but the old one does; check that its istiod sees that Service and its routes, or try again if these have just changed`;
-  const empty = await findLostEndpoints(proxies, used);
-  if (empty === undefined) return undefined;
-  return `the new gateway has no endpoints for ${escapeControls(empty)}, but the old one does; check that its istiod reaches all clusters, with \`istioctl remote-clusters\``;
+  return await findEndpointDefect(proxies, used);
 }
 
 /**
