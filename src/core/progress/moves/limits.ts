@@ -1,5 +1,6 @@
 // How many moves may run at the same time, and how many may fail.
-import { mostRunning } from '../../rollout/fleet/index.ts';
+import { mostRunning, type Wave } from '../../rollout/fleet/index.ts';
+import { parseRfc3339 } from '../../std/rfc3339.ts';
 import { failureCounter, isFailure, mostFailures, type Stop } from '../index.ts';
 import { isUrgent, type Move, type Pending, stopKey } from './pending.ts';
 
@@ -46,11 +47,25 @@ export function withSuccess(successes: Successes, move: Move, nowMs: number): Su
   return new Map(recent(successes, nowMs)).set(stopKey(move), { to: move.to, atMs: nowMs });
 }
 
+interface Results {
+  readonly stops: readonly Stop[];
+  readonly successes: Successes;
+  readonly waves: readonly Wave[];
+}
+
+/** Namespaces that have waited this long and have no place share a spare one. */
+const longWaitMs = 600_000;
+
 /**
  * Slow start: three pods try a revision at a time. Each workload that has succeeded lately adds a place, and failures take places away.
  * One success proves little, because that pod may have no readiness probe, and failures take longer. Slow moves do not count.
  */
-export function slowStartTest(stops: readonly Stop[], successes: Successes, nowMs: number) {
+export function slowStartTest({ stops, successes, waves }: Results, nowMs: number) {
+  const waiting = new Set(
+    waves
+      .filter(({ since }) => nowMs - (parseRfc3339(since) ?? 0) >= longWaitMs)
+      .flatMap(({ namespaces }) => namespaces),
+  );
   const failures = failureCounter(stops);
   const succeeded = Map.groupBy(recent(successes, nowMs), ([, { to }]) => to);
   return (move: Move, running: readonly Move[]): boolean => {
@@ -60,9 +75,9 @@ export function slowStartTest(stops: readonly Stop[], successes: Successes, nowM
       (each) => each.reason !== 'interrupted' && each.to === to && nowMs - each.beganMs < slowMs,
     );
     const own = tries.filter((each) => each.namespace === namespace);
-    // For a namespace without a place, each other namespace counts once. Otherwise one tenant could keep all places.
-    const taken = own.length === 0 ? namespacesOf(tries) : tries.length;
-    return taken + failures.namespaces(to) < most && own.length + failures.workloads(move) < most;
+    // One tenant could keep all places, with moves that neither fail nor succeed.
+    const spare = own.length === 0 && waiting.has(namespace) ? 1 : 0;
+    return tries.length + failures.namespaces(to) < most + spare && own.length + failures.workloads(move) < most;
   };
 }
 

@@ -498,10 +498,15 @@ test('a workload that succeeds lets only one more pod try the revision, even if 
 });
 
 test('one namespace cannot keep all places of a slow start', () => {
-  const cluster = new Cluster({}, workloads(9));
-  assert.equal(cluster.pass().length, 3);
-  for (const namespace of ['a', 'b', 'c']) for (const pod of workloads(2, namespace)) cluster.put(pod, older);
-  assert.deepEqual(cluster.pass(), ['a/w0/0', 'b/w0/0']);
+  const cluster = new Cluster({}, [...workloads(9, 'staging'), ...workloads(2, 'a'), ...workloads(2, 'b')]);
+  const namespaces = (afterMs: number) => cluster.pass(afterMs).map((uid) => uid.split('/')[0]);
+  assert.deepEqual(namespaces(passMs), ['staging', 'staging', 'staging']);
+  assert.deepEqual(namespaces(600_000), ['staging', 'staging', 'staging', 'a']);
+});
+
+test('successes double the moves at a time also across many namespaces', () => {
+  const pods = Array.from({ length: 30 }, (_, i) => workloads(2, `n${i}`)).flat();
+  assert.deepEqual(new Cluster({}, pods).succeed(3), [3, 6, 12]);
 });
 
 test('successes double the moves at a time, and count for ten minutes', () => {

@@ -77,7 +77,7 @@ export function nextMoves(
   const running = [...schedule.running];
   // An idle mover saves up only for one pass.
   let spentUntilMs = Math.max(schedule.spentUntilMs, nowMs - passMs - costMs);
-  const mayTry = slowStartTest(schedule.stops, schedule.successes, nowMs);
+  const mayTry = slowStartTest(schedule, nowMs);
   for (const move of candidates(rules, schedule, pending, nowMs)) {
     if (spentUntilMs + costMs > nowMs) break;
     if (!hasRoom(move, running, schedule.draining) || !(isUrgent(move) || mayTry(move, running))) continue;
