@@ -209,15 +209,16 @@ test('removed machines stop their group only until an update has succeeded', () 
   assert.deepEqual([hintOf('old', 'upToDate'), hintOf('otherGroup')], [undefined, undefined]);
 });
 
-for (const [left, lost, share, begun] of [
+for (const [left, lost, share, begun, steps = 1] of [
   [18, 2, '10%', 1],
   [17, 3, '10%', 0],
   [1, 1, '10%', 0],
   [10, 7, '70%', 7],
+  [10, 14, '70%', 0, 2],
 ] as const)
   test(`a rollback with ${left} healthy and ${lost} removed machines at ${share} begins ${begun} more`, () => {
-    const tags = { ...tagged('1-2'), [tagKeys.updating]: '2026-01-04T23:57:00.000Z rollback' };
-    const removed = machinesOf(many(lost)).map((each) => ({ ...each, isHealthy: false, tags }));
+    const tagsOf = (step: number) => ({ ...tagged('1-2'), [tagKeys.updating]: `2026-01-04T23:5${step}:00Z rollback` });
+    const removed = machinesOf(many(lost)).map((each, i) => ({ ...each, isHealthy: false, tags: tagsOf(i % steps) }));
     const rules = { ...usual, mover: { ...defaultMover, ...limit(share) }, removed };
     const { changes } = decideUpdates(machinesOf(Array.from({ length: left }, () => 'ahead')), rules, nowMs);
     assert.equal(changes.filter((each) => each.tags[tagKeys.revision] === '1-2').length, begun);

@@ -37,6 +37,7 @@ export function removedIn(group: Group, kind: 'upgrade' | 'rollback'): readonly 
   const hasWorked = (each: Machine): boolean => each.isHealthy && !isUpdating(each) && revisionOf(each) === target;
   // A rollback is urgent, so it goes on if only the machines of its first step are lost, and the next step leaves a healthy one.
   const mayGoOn = kind === 'rollback' && machines.filter(({ isHealthy }) => isHealthy).length > limitOf(group);
-  const tolerated = mayGoOn ? limitOf({ ...group, machines: [...machines, ...own] }) : 0;
+  const isOneStep = new Set(own.map((each) => updateStartOf(each).atMs)).size === 1;
+  const tolerated = mayGoOn ? limitOf(isOneStep ? { ...group, machines: [...machines, ...own] } : group) : 0;
   return own.length <= tolerated || machines.some(hasWorked) ? [] : own;
 }
