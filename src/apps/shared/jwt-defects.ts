@@ -13,7 +13,9 @@ export async function findLostKeys({ old, fresh }: Proxies): Promise<string | un
   const issuers: Query = [`/config_dump?resource=dynamic_listeners&mask=active_state${filter}`, issuerField];
   const lost = await namesOf(withoutKeys(fresh), issuers);
   if (lost.size === 0) return undefined;
-  const [issuer] = lost.intersection(await namesOf(old, issuers)).difference(await namesOf(withoutKeys(old), issuers));
+  // A rule with an issuer has such a name too, but its keys follow the issuer.
+  const known = await namesOf(followedBy(old, issuerField, /"inline_string"|"remote_jwks"/), issuers);
+  const [issuer] = lost.intersection(known).difference(await namesOf(withoutKeys(old), issuers));
   if (issuer === undefined) return undefined;
   return `the new proxy lacks the keys of the JWT issuer ${escapeControls(issuer)}, which the old one has; check that its istiod can fetch the jwksUri`;
 }

@@ -98,9 +98,15 @@ for (const [what, old, fresh, expected] of [
   ],
   [
     'the new one lacks the keys of a rule without an issuer',
-    { active_state: `${issuers({ a: 'key' }).active_state}  "origins-1": {\n` },
+    { active_state: `${issuers({ a: 'key' }).active_state}  "origins-1": {\n  "inline_string": "key"\n` },
     { active_state: `${issuers({ a: 'key' }).active_state}  "origins-1": {\n${placeholder}\n` },
     /keys of the JWT issuer origins-1,/,
+  ],
+  [
+    'only the new one has a rule without an issuer, without keys',
+    { active_state: `  "origins-0": {\n${issuers({ a: 'key' }).active_state}` },
+    { active_state: `  "origins-0": {\n${placeholder}\n` },
+    /^none$/,
   ],
   ['only the new one has an issuer, without keys', {}, issuers({ a: placeholder }), /^none$/],
   ['both wait for a secret', { warming_secrets: named }, { warming_secrets: named }, /^none$/],
@@ -124,6 +130,12 @@ test('a gateway may lose a host and its certificate on its way back if the user 
   assert.match((await findDefect(proxies)) ?? '', /--allow-config-loss$/);
   const old = envoy({ ...routes, active_secrets: named, certs: host });
   assert.equal(await findDefect({ ...proxies, old, mayLoseHosts: true }), undefined);
+});
+
+test('a sidecar must keep its certificates even if gateways may lose hosts', async () => {
+  const answers = { '/listeners': 'virtualInbound::0.0.0.0:15006\n', active_secrets: named };
+  const proxies = { old: envoy({ ...answers, certs: host }), fresh: envoy(answers), isRescue: true };
+  assert.match((await findDefect({ ...proxies, mayLoseHosts: true })) ?? '', /certificate for a\.test,/);
 });
 
 test('a line is passed once, even if many markers follow it', async () => {

@@ -8,6 +8,7 @@ import {
   counted,
   dumped,
   has,
+  isSidecar,
   nameField,
   namesOf,
   others,
@@ -139,7 +140,7 @@ async function findUnusableSecret({ old, fresh, mayLoseHosts }: Proxies): Promis
   const missing = await without(secrets, fresh, queries.secret);
   const unused = await without(missing, fresh, dumped('dynamic_warming_secrets', 'name'));
   if (secrets.size === 0 || missing.size > unused.size) return describe('secret', missing.difference(unused));
-  if (mayLoseHosts === true) return undefined;
+  if (mayLoseHosts === true && !(await isSidecar(old))) return undefined;
   const hosts = await without(await namesOf(old, queries.host), fresh, queries.host);
   // The hosts of a secret that the new proxy does not need are missing too. Its listeners do not name these.
   const dropped = unused.size === 0 ? unused : await without(hosts, fresh, [listeners, /^ *"(.{1,256})",?$/gm]);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Prepared } from '../../apps/mover/prepare.ts';
 import { recordKey } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
-import { refuseConfigLoss } from './config-loss.ts';
+import { allowConfigLoss, refuseConfigLoss } from './config-loss.ts';
 
 const upgrade = { from: '1-25-2', to: '1-26-0', code: 'config-loses-pods', isRescue: false, first: '', begun: '' };
 
@@ -29,3 +29,11 @@ for (const [what, change, expected] of [
     const prepared = { kind: 'moves', from, move, warnings: [{ code }] } as unknown as Prepared;
     assert.equal(refuseConfigLoss({ pod, prepared }).kind, expected);
   });
+
+test('--allow-config-loss lets a gateway lose hosts only on its way back', () => {
+  const mayLoseHosts = (isRescue: boolean) => {
+    const allowed = allowConfigLoss({ kind: 'moves', move: { isRescue } } as Prepared);
+    return allowed.kind === 'moves' && allowed.move.mayLoseHosts === true;
+  };
+  assert.deepEqual([mayLoseHosts(true), mayLoseHosts(false)], [true, false]);
+});
