@@ -2,10 +2,10 @@
 // image, ports, drain, statistics and control plane it equals the pod's own proxy, which also keeps its settings. admission-policy.ts checks that, so that an account
 // that moves pods cannot run other programs in them.
 import { parseDurationMs } from '../../std/duration.ts';
-import { asObject, textAt } from '../../std/json.ts';
+import { asObject, objectAt, textAt } from '../../std/json.ts';
 import { pick } from '../../std/pick.ts';
 import { parseQuantity } from '../../std/quantity.ts';
-import { preStopSeconds, usualDrainDurationMs } from '../../workload/index.ts';
+import { hasUncountedSleep, preStopSeconds, usualDrainDurationMs } from '../../workload/index.ts';
 import { drainDeadlineMs } from '../proxy/index.ts';
 import { type BridgePorts, newBridgePorts } from './bridge-ports.ts';
 import { bridgePrefix, bridgesOf, type Container, type Pod, proxyOf, runningBridges, type Variable } from './pod.ts';
@@ -97,10 +97,22 @@ function staySeconds({ spec }: Pod, own: Container): number {
   return Math.ceil(Math.min(terminationGracePeriodSeconds, Math.max(...hooks) + drain));
 }
 
+/** Such a hook can take the whole grace period. */
+function hasUntimedHook(container: Container): boolean {
+  const object = asObject(container);
+  const hasHook = 'preStop' in objectAt(object, 'lifecycle');
+  return hasHook && (preStopSeconds(object) === 0 || hasUncountedSleep(object));
+}
+
+/** Older agents of Istio do not start with a longer `drainDuration`. */
+const longestDrainSeconds = 3600;
+
 /** Envoy closes its ports when `drainDuration` has passed since the signal. Undefined: Istio's default is long enough. */
 function drainDurationOf(pod: Pod, own: Container): string | undefined {
   const configuredMs = parseDurationMs(textAt(configOf(own), 'drainDuration') ?? '');
-  const seconds = staySeconds(pod, own);
+  const { terminationGracePeriodSeconds = 30, containers } = pod.spec;
+  const isUntimed = containers.some((each) => each.name !== own.name && hasUntimedHook(each));
+  const seconds = Math.min(isUntimed ? terminationGracePeriodSeconds : staySeconds(pod, own), longestDrainSeconds);
   if (configuredMs === undefined && 1000 * seconds <= usualDrainDurationMs) return undefined;
   return `${Math.max(seconds, Math.ceil((configuredMs ?? 0) / 1000))}s`;
 }

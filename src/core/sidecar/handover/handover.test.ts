@@ -75,16 +75,19 @@ for (const [graceSeconds, env, expected] of [
     );
   });
 
-for (const [graceSeconds, sleep, config, stays, accepts] of [
-  [30, 20, '{}', '30s', undefined],
-  [3600, 0, '{}', '60s', '60s'],
-  [120, 90, '{}', '120s', '120s'],
-  [3600, 90, '{"drainDuration":"5s"}', '150s', '150s'],
-  [30, 0, '{"concurrency":2,"drainDuration":"2m"}', '30s', '120s'],
+for (const [graceSeconds, hook, config, stays, accepts] of [
+  [30, 'sleep 20', '{}', '30s', undefined],
+  [3600, '', '{}', '60s', '60s'],
+  [120, 'sleep 90', '{}', '120s', '120s'],
+  [3600, 'sleep 90', '{"drainDuration":"5s"}', '150s', '150s'],
+  [30, '', '{"concurrency":2,"drainDuration":"2m"}', '30s', '120s'],
+  [600, 'sleep 5; sleep $DELAY', '{}', '65s', '600s'],
+  [600, '/app/drain', '{}', '60s', '600s'],
+  [9000, 'sleep 2h', '{}', '7260s', '3600s'],
 ] as const)
-  test(`a signalled bridge accepts connections for ${stays}: grace period ${graceSeconds} s, preStop ${sleep} s, ${config}`, () => {
+  test(`a signalled bridge stays for ${stays}: grace period ${graceSeconds} s, preStop "${hook}", ${config}`, () => {
     const containers = [
-      { name: 'app', lifecycle: { preStop: { sleep: { seconds: sleep } } } },
+      { name: 'app', lifecycle: hook === '' ? {} : { preStop: { exec: { command: ['sh', '-c', hook] } } } },
       { name: 'istio-proxy', env: [{ name: 'PROXY_CONFIG', value: config }] },
     ];
     const bridge = bridgeFor({ ...old, spec: { containers, terminationGracePeriodSeconds: graceSeconds } }, next);
