@@ -1,15 +1,13 @@
 // The bridge: an ephemeral container with the proxy of the new revision. It serves the pod while the pod's own proxy restarts. Apart from its
 // image, ports, drain, statistics and control plane it equals the pod's own proxy, which also keeps its settings. admission-policy.ts checks that, so that an account
 // that moves pods cannot run other programs in them.
-import { parseDurationMs } from '../../std/duration.ts';
-import { asObject, objectAt, textAt } from '../../std/json.ts';
 import { pick } from '../../std/pick.ts';
 import { parseQuantity } from '../../std/quantity.ts';
-import { hasUncountedSleep, preStopSeconds, usualDrainDurationMs } from '../../workload/index.ts';
 import { drainDeadlineMs } from '../proxy/index.ts';
+import { drainDurationOf, staySeconds } from './bridge-drain.ts';
 import { type BridgePorts, newBridgePorts } from './bridge-ports.ts';
 import { bridgePrefix, bridgesOf, type Container, type Pod, proxyOf, runningBridges, type Variable } from './pod.ts';
-import { configOf, variableOf } from './variables.ts';
+import { variableOf } from './variables.ts';
 
 /** A bridge does not mount this. Istio's agent would find its own SDS socket there, and use or delete it as a credential socket. */
 const credentialPath = '/var/run/secrets/credential-uds';
@@ -54,9 +52,6 @@ export const addedVariables = {
   MINIMUM_DRAIN_DURATION: '[0-9]+s',
 } as const;
 
-/** How long a signalled bridge stays without connections, after the pod's preStop hooks. A grace period can have hours, and the pod would wait for the bridge. */
-const longestIdleSeconds = 60;
-
 /**
  * The next bridge of a pod.
  * @param injected the pod as the new revision's injector would create it
@@ -83,38 +78,6 @@ export function bridgeFor(pod: Pod, injected: Pod): Container {
       .filter(({ subPath, mountPath }) => subPath === undefined && !omittedPaths.includes(mountPath))
       .map((mount) => (writtenPaths.includes(mount.mountPath) && spare ? { ...mount, name: spare } : mount)),
   };
-}
-
-/**
- * When the pod is deleted, the kubelet signals an ephemeral container at once: it has no hooks, and does not wait for the application as a native
- * sidecar does. So the bridge stays for this time, and then while it has connections.
- */
-function staySeconds({ spec }: Pod, own: Container): number {
-  const { terminationGracePeriodSeconds = 30, containers, initContainers = [] } = spec;
-  const configured = [textAt(configOf(own), 'terminationDrainDuration'), variableOf(own, 'MINIMUM_DRAIN_DURATION')];
-  const drain = Math.max(longestIdleSeconds, ...configured.map((text = '') => (parseDurationMs(text) ?? 0) / 1000));
-  const hooks = [...containers, ...initContainers].map((each) => preStopSeconds(asObject(each)));
-  return Math.ceil(Math.min(terminationGracePeriodSeconds, Math.max(...hooks) + drain));
-}
-
-/** Such a hook can take the whole grace period. */
-function hasUntimedHook(container: Container): boolean {
-  const object = asObject(container);
-  const hasHook = 'preStop' in objectAt(object, 'lifecycle');
-  return hasHook && (preStopSeconds(object) === 0 || hasUncountedSleep(object));
-}
-
-/** Older agents of Istio do not start with a longer `drainDuration`. */
-const longestDrainSeconds = 3600;
-
-/** Envoy closes its ports when `drainDuration` has passed since the signal. Undefined: Istio's default is long enough. */
-function drainDurationOf(pod: Pod, own: Container): string | undefined {
-  const configuredMs = parseDurationMs(textAt(configOf(own), 'drainDuration') ?? '');
-  const { terminationGracePeriodSeconds = 30, containers } = pod.spec;
-  const isUntimed = containers.some((each) => each.name !== own.name && hasUntimedHook(each));
-  const seconds = Math.min(isUntimed ? terminationGracePeriodSeconds : staySeconds(pod, own), longestDrainSeconds);
-  if (configuredMs === undefined && 1000 * seconds <= usualDrainDurationMs) return undefined;
-  return `${Math.max(seconds, Math.ceil((configuredMs ?? 0) / 1000))}s`;
 }
 
 function addedValues(

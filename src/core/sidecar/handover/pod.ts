@@ -64,7 +64,11 @@ export interface Container {
   readonly image?: string;
   readonly args?: readonly string[];
   readonly lifecycle?: {
-    readonly preStop?: { readonly sleep?: { readonly seconds: number }; readonly httpGet?: object };
+    readonly preStop?: {
+      readonly sleep?: { readonly seconds: number };
+      readonly exec?: object;
+      readonly httpGet?: object;
+    };
   };
   readonly command?: readonly string[];
   readonly envFrom?: readonly object[];
