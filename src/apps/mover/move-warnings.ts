@@ -21,10 +21,14 @@ interface Request {
   /** Undefined: what a new pod would get. */
   readonly revision: string | undefined;
   readonly nowMs?: number;
+  readonly isMover?: true;
   readonly stuck?: StuckPods | undefined;
 }
 
-export async function readWarnings(cluster: Cluster, pod: Pod, move: PodMove, { revision, nowMs, stuck }: Request) {
+export async function readWarnings(cluster: Cluster, pod: Pod, move: PodMove, request: Request) {
+  const { revision, stuck, isMover } = request;
+  // The mover needs no warning of the kubelet's back-off, because it continues such a move by itself.
+  const nowMs = isMover ? undefined : request.nowMs;
   const { namespace, name, destination, injected } = move;
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
   const pinned = pinnedWarnings(pod, destination).map((each) => ({ ...each, path: `${namespace}/${name}` }));

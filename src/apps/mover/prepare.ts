@@ -42,7 +42,7 @@ import { readWarnings } from './move-warnings.ts';
 import { ignoreRefusal, isTag, newPod, overridden, withNewerImage, withoutProxy } from './new-pod.ts';
 import { PodClient } from './pod-client.ts';
 import { held, retired, unanswered, withWayOut } from './refusals.ts';
-import { readRollOutRefusal } from './restart-obstacles.ts';
+import { readControllerRefusal } from './restart-obstacles.ts';
 import { tryPatches } from './try-patches.ts';
 import { hasRevision, uninjectedRefusal } from './uninjected.ts';
 
@@ -82,7 +82,7 @@ export interface Wanted {
   readonly stuck?: StuckPods | undefined;
   /** To ask a proxy for its memory and its listeners. */
   readonly podHttp: PodHttp;
-  /** For a warning of the kubelet's back-off. The mover needs none, because it continues such a move by itself. */
+  /** For deadlines, and for a warning of the kubelet's back-off. */
   readonly nowMs?: number;
 }
 
@@ -149,7 +149,8 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const because = incompatibility(pod, injected) ?? caObstacle ?? quicObstacle;
   if (because !== undefined) return refused({ because, hint: 'restart the pod instead' });
   if (proxy.unanswered !== undefined && move.isRescue !== true) return refused(unanswered(proxy.unanswered));
-  const ofCluster = (await readRollOutRefusal(cluster, pod, move)) ?? (await tryPatches(cluster, pod, move));
+  const ofCluster =
+    (await readControllerRefusal(cluster, pod, move, wanted.nowMs)) ?? (await tryPatches(cluster, pod, move));
   if (ofCluster !== undefined) return refused(ofCluster);
   const warnings = [...lost, ...(await readWarnings(cluster, pod, move, wanted))];
   const staying = warnings.some(({ code }) => code === 'bridge-stays') && stayingRefusal(pod, destination.revision);

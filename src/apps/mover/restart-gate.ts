@@ -9,7 +9,6 @@ import {
   type Pod,
   type RestartPermission,
   restartObstacle,
-  restartPermission,
   type Service,
 } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
@@ -18,7 +17,7 @@ import { leanPod, leanService } from './lean-objects.ts';
 import { type Keep, listAt } from './list-at.ts';
 import { readAt } from './pod-client.ts';
 import { Publications } from './publications.ts';
-import { readObstacle } from './restart-obstacles.ts';
+import { readObstacle, readPermission } from './restart-obstacles.ts';
 import { readEntries } from './service-entries.ts';
 
 export type Permission =
@@ -66,7 +65,8 @@ export class RestartGate {
   async #decide(pod: Pod): Promise<Permission> {
     const { name } = pod.metadata;
     const blocked = this.#blocked.get(name);
-    if (blocked !== undefined && this.#restarting.has(blocked.busy)) return blocked;
+    if (blocked !== undefined && (this.#restarting.has(blocked.busy) || this.#nowMs() < (blocked.untilMs ?? 0)))
+      return blocked;
     const obstacle = restartObstacle(pod, this.#nowMs()) ?? (await readObstacle(this.#cluster, this.#namespace, pod));
     if (obstacle !== undefined) return { kind: 'never', because: obstacle };
     const [pods, services, entries] = await Promise.all([
@@ -75,10 +75,12 @@ export class RestartGate {
       readEntries(this.#cluster, this.#namespace),
     ]);
     const state = { pods, services, entries, restarting: this.#restarting, nowMs: this.#nowMs() };
-    const permission = restartPermission(pod, state);
+    const permission = await readPermission(this.#cluster, this.#namespace, pod, state);
     if (permission.kind === 'never') return permission;
     if (permission.kind === 'alone') return await this.#waitForOther(name, permission);
     if (permission.kind === 'publish') return await this.#publish(name, permission.services);
+    if (permission.kind === 'later' && permission.untilMs !== undefined)
+      return await this.#waitForAvailable(name, permission);
     if (permission.kind === 'later') return this.#waitForRestart(name, permission);
     const pending = await this.#published.findPending(name);
     if (pending !== undefined) return await this.#waitForEndpoints(name, pending);
@@ -112,6 +114,15 @@ export class RestartGate {
     return later;
   }
 
+  async #waitForAvailable(pod: string, later: Of<'later'>): Promise<Permission> {
+    await this.#published.restore(pod);
+    for (const key of [pod, `${pod} endpoints`]) this.#waiting.delete(key);
+    const waiting = { ...later, untilMs: Math.min(later.untilMs ?? 0, this.#nowMs() + otherMs), isLong: true } as const;
+    this.#blocked.set(pod, waiting);
+    if (this.#mayWait(`${pod} roll-out`, rollOutMs)) return waiting;
+    return { kind: 'blocked', because: `${later.busy} is still within its minReadySeconds` };
+  }
+
   /** The time begins with the first call for a pod. */
   #mayWait(pod: string, limitMs = otherMs): boolean {
     if (!this.#waiting.has(pod)) this.#waiting.set(pod, this.#nowMs());
@@ -134,6 +145,7 @@ export class RestartGate {
   async finish(pod: string, how?: 'failed' | 'interrupted'): Promise<void> {
     this.#restarting.delete(pod);
     this.#awaited.delete(pod);
+    this.#blocked.delete(pod);
     for (const key of [pod, `${pod} endpoints`, `${pod} roll-out`]) this.#waiting.delete(key);
     if (!this.#published.has(pod)) return;
     const found = await readAt<Pod>(this.#cluster, `/api/v1/namespaces/${this.#namespace}/pods/${pod}`);

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Pod } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { RestartGate } from './restart-gate.ts';
-import { readRollOutRefusal } from './restart-obstacles.ts';
+import { readControllerRefusal } from './restart-obstacles.ts';
 
 const nodeWith = (spec: object) => ({ status: 200, body: { items: [{ metadata: { name: 'node-1' }, spec }] } });
 const cordoned = nodeWith({ unschedulable: true });
@@ -46,7 +47,58 @@ test('a stuck roll-out of its DaemonSet keeps a pod from moving, and on the way 
     });
   const cluster = { send, follow: () => assert.fail() };
   const move = { namespace: 'shop' };
-  assert.match((await readRollOutRefusal(cluster, old, move))?.because ?? '', /^the roll-out of DaemonSet logs/);
-  assert.equal(await readRollOutRefusal(cluster, old, { ...move, isRescue: true }), undefined);
+  assert.match((await readControllerRefusal(cluster, old, move))?.because ?? '', /^the roll-out of DaemonSet logs/);
+  assert.equal(await readControllerRefusal(cluster, old, { ...move, isRescue: true }), undefined);
   assert.equal((await new RestartGate(cluster, 'shop', () => 0).enter(old)).kind, 'never');
+});
+
+/** A cluster with these items, by a part of their path. */
+function clusterWith(lists: Readonly<Record<string, readonly object[]>>): Cluster {
+  const itemsAt = (path: string) => Object.entries(lists).find(([part]) => path.includes(part))?.[1] ?? [];
+  return {
+    send: ({ path }) => Promise.resolve({ status: 200, body: { items: itemsAt(path) } }),
+    follow: () => assert.fail(),
+  };
+}
+
+const at = (seconds: number): string => new Date(1000 * seconds).toISOString();
+
+function member(kind: string, name: string, readySeconds: number, proxySeconds = readySeconds) {
+  const metadata = { name, ownerReferences: [{ kind, name: 'db', controller: true }] };
+  const conditions = [{ type: 'Ready', status: 'True', lastTransitionTime: at(readySeconds) }];
+  const containerStatuses = [{ name: 'istio-proxy', state: { running: { startedAt: at(proxySeconds) } } }];
+  return injectedPod('old', { metadata, status: { conditions, containerStatuses } });
+}
+
+const parallel = { minReadySeconds: 120, podManagementPolicy: 'Parallel' };
+
+for (const [what, kind, spec, others, proxySeconds, expected] of [
+  ['a parallel StatefulSet', 'StatefulSet', parallel, 1, 990, 'later'],
+  ['a DaemonSet', 'DaemonSet', { minReadySeconds: 120 }, 1, 990, 'later'],
+  ['a DaemonSet with 20 pods', 'DaemonSet', { minReadySeconds: 120 }, 18, 990, 'now'],
+  ['an ordered StatefulSet', 'StatefulSet', { minReadySeconds: 120 }, 1, 990, 'now'],
+  ['OnDelete', 'StatefulSet', { ...parallel, updateStrategy: { type: 'OnDelete' } }, 1, 990, 'now'],
+  ['a pod whose proxy started long ago', 'StatefulSet', parallel, 1, 0, 'now'],
+] as const)
+  test(`during the minReadySeconds of another pod, with ${what}, a proxy may restart: ${expected}`, async () => {
+    const own = member(kind, 'db-0', 0);
+    const old = Array.from({ length: others }, (_, i) => member(kind, `db-${i + 2}`, 0));
+    const pods = [own, member(kind, 'db-1', 990, proxySeconds), ...old];
+    let nowMs = 1_000_000;
+    const gate = new RestartGate(clusterWith({ 'sets?': [{ spec }], '/pods': pods }), 'shop', () => nowMs);
+    assert.equal((await gate.enter(own)).kind, expected);
+    nowMs += 112_000;
+    assert.equal((await gate.enter(own)).kind, 'now');
+  });
+
+test('a pod does not move shortly before its own deadline or that of its Job', async () => {
+  const ofJob = member('Job', 'db-a', 0);
+  const timed = (activeDeadlineSeconds: number) => ({ spec: { activeDeadlineSeconds }, status: { startTime: at(0) } });
+  const isRefused = async (each: Pod, job: object): Promise<boolean> =>
+    (await readControllerRefusal(clusterWith({ '/jobs?': [job] }), each, { namespace: 'shop' }, 60_000)) !== undefined;
+  assert.deepEqual(
+    [await isRefused(ofJob, timed(600)), await isRefused(ofJob, timed(7200)), await isRefused(ofJob, {})],
+    [true, false, false],
+  );
+  assert.equal(await isRefused({ ...ofJob, ...timed(600) } as unknown as Pod, {}), true);
 });

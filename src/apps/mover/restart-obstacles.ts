@@ -1,13 +1,18 @@
 // What in the cluster prevents the restart of a pod's own proxy.
 import { evictsUnready } from '../../core/progress/replace/index.ts';
 import {
+  availabilityWait,
+  deadlineRefusal,
   hasRunningBridge,
   needsRollOutCheck,
   type Pod,
   type Refusal,
+  type RestartPermission,
+  restartPermission,
   rollOutObstacle,
 } from '../../core/sidecar/handover/index.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt } from '../../core/std/json.ts';
+import { ownerOf } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { readCaObstacle } from './certificate-authority.ts';
 import { leanBudget } from './lean-objects.ts';
@@ -23,17 +28,32 @@ export async function readObstacle(cluster: Cluster, namespace: string, pod: Pod
   );
 }
 
+/** `restartPermission`, and then the `minReadySeconds` of the pod's controller. */
+export async function readPermission(
+  cluster: Cluster,
+  namespace: string,
+  pod: Pod,
+  state: Parameters<typeof restartPermission>[1],
+): Promise<RestartPermission> {
+  const permission = restartPermission(pod, state);
+  if (!['now', 'publish'].includes(permission.kind) || !needsRollOutCheck(pod)) return permission;
+  return (await readController(cluster, namespace, pod, (each) => availabilityWait(pod, each, state))) ?? permission;
+}
+
 /** The way back and a move that has begun continue, and keep their bridge. */
-export async function readRollOutRefusal(
+export async function readControllerRefusal(
   cluster: Cluster,
   pod: Pod,
   move: { readonly namespace: string; readonly isRescue?: boolean },
+  nowMs?: number,
 ): Promise<Refusal | undefined> {
   if (move.isRescue === true || hasRunningBridge(pod)) return undefined;
   const because = await readRollOutObstacle(cluster, move.namespace, pod);
-  return because === undefined
-    ? undefined
-    : { because, hint: 'wait for the roll-out; if it is stuck, repair or undo it' };
+  if (because !== undefined) return { because, hint: 'wait for the roll-out; if it is stuck, repair or undo it' };
+  if (nowMs === undefined) return undefined;
+  const refusalWith = (job: JsonObject) => deadlineRefusal(pod, job, nowMs);
+  const isOfJob = ownerOf(pod)?.kind === 'Job';
+  return (isOfJob ? await readController(cluster, move.namespace, pod, refusalWith) : undefined) ?? refusalWith({});
 }
 
 export async function readRollOutObstacle(cluster: Cluster, namespace: string, pod: Pod): Promise<string | undefined> {

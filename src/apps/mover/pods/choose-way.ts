@@ -60,6 +60,7 @@ async function tryInPlace(context: WayContext, pod: Pod, request: Request): Prom
     metrics: await readMetrics(namespace),
     stuck: await context.readStuck?.(namespace),
     podHttp,
+    nowMs: context.nowMs(),
     namespace,
     revision: to,
     isMover: true,

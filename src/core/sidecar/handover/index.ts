@@ -11,6 +11,7 @@ export {
   readClientRequests,
   uncountedRequests,
 } from './buffers.ts';
+export { deadlineRefusal } from './deadline.ts';
 export {
   asCreated,
   asNewPod,
@@ -49,6 +50,7 @@ export {
   recoveringMetadata,
   unchangedProxy,
 } from './metadata.ts';
+export { availabilityWait } from './min-ready.ts';
 export { nextStep } from './next-step.ts';
 export { keepsOldTemplate, needsRollOutCheck, rollOutObstacle } from './outdated-template.ts';
 export { type Collectors, listenersQuery, readCollectors, withoutCollectors } from './own-streams.ts';

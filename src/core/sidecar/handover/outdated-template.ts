@@ -18,10 +18,16 @@ export function needsRollOutCheck(pod: Pod): boolean {
 /** Why the proxy must not restart; undefined if it may. */
 export function rollOutObstacle(pod: Pod, controller: JsonObject): string | undefined {
   const { kind = '', name } = ownerOf(pod) ?? {};
-  const isRolling = textAt(objectAt(objectAt(controller, 'spec'), 'updateStrategy'), 'type') !== 'OnDelete';
-  return isRolling && outdatedTests.get(kind)?.(pod, controller) === true
+  return replacesUnavailable(pod, controller) && outdatedTests.get(kind)?.(pod, controller) === true
     ? `the roll-out of ${kind} ${name} has not finished, and would replace the pod while its proxy restarts`
     : undefined;
+}
+
+/** Whether a roll-out of the controller replaces all unavailable pods at once. With OrderedReady, a StatefulSet waits for each. */
+export function replacesUnavailable(pod: Pod, controller: JsonObject): boolean {
+  const spec = objectAt(controller, 'spec');
+  const isRolling = textAt(objectAt(spec, 'updateStrategy'), 'type') !== 'OnDelete';
+  return isRolling && (ownerOf(pod)?.kind === 'DaemonSet' || spec['podManagementPolicy'] === 'Parallel');
 }
 
 /** After `kubectl rollout undo`, pods are current although they have an older generation. Only the status shows that. */
@@ -34,10 +40,9 @@ function isOutdatedDaemon({ metadata }: Pod, daemonSet: JsonObject): boolean {
   return isUnfinished && metadata.labels?.['pod-template-generation'] !== generation;
 }
 
-/** With the policy OrderedReady, the controller waits for each pod that is not ready. */
 function isOutdatedMember(pod: Pod, statefulSet: JsonObject): boolean {
   const { isCovered, isOld } = memberOf(pod, statefulSet);
-  return objectAt(statefulSet, 'spec')['podManagementPolicy'] === 'Parallel' && isCovered && isOld;
+  return isCovered && isOld;
 }
 
 /** Whether the partition of a StatefulSet would create the pod again from the template that it had, instead of the present one. */

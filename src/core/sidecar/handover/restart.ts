@@ -33,8 +33,8 @@ export interface ServiceEntry {
 
 export type RestartPermission =
   | { readonly kind: 'now' }
-  /** `busy` is a pod whose proxy restarts. */
-  | { readonly kind: 'later'; readonly until: string; readonly busy: string }
+  /** `busy` is a pod whose proxy restarts. With `untilMs`, it is unavailable at least until then. */
+  | { readonly kind: 'later'; readonly until: string; readonly busy: string; readonly untilMs?: number }
   /** No other pod can take the pod's requests, and `service` (kind and name) cannot publish it while `other` starts, ends or moves. */
   | { readonly kind: 'alone'; readonly service: string; readonly other: string }
   | { readonly kind: 'never'; readonly because: string }
@@ -54,7 +54,7 @@ function isSelected({ metadata: { labels = {} } }: Pod, selector: Labels = {}): 
 }
 
 /** The most pods of a Service that are not ready because their proxies restart. One always may. */
-const restartingShare = 0.1;
+export const restartingShare = 0.1;
 
 interface NamespaceState extends PodsState {
   readonly services: readonly Service[];

@@ -1,0 +1,36 @@
+// Paces the restarts of proxies by `minReadySeconds`. A pod is unavailable for that long after its restart, and the next roll-out of
+// some controllers replaces all unavailable pods at once (outdated-template.ts).
+import { type JsonObject, objectAt } from '../../std/json.ts';
+import { parseTimestamp } from '../../std/rfc3339.ts';
+import { controllerKey } from '../../workload/index.ts';
+import { replacesUnavailable } from './outdated-template.ts';
+import { type PodsState, peersOf } from './peers.ts';
+import { isPodReady, type Pod, proxyStatusOf } from './pod.ts';
+import { type RestartPermission, restartingShare } from './restart.ts';
+
+/** Undefined if the pod's proxy need not wait until another pod of its controller is available. */
+export function availabilityWait(pod: Pod, controller: JsonObject, state: PodsState): RestartPermission | undefined {
+  const seconds = Number(objectAt(controller, 'spec')['minReadySeconds'] ?? 0);
+  if (seconds === 0 || !replacesUnavailable(pod, controller)) return undefined;
+  const owner = controllerKey(pod.metadata);
+  const others = peersOf(pod, state).filter((each) => controllerKey(each.pod.metadata) === owner);
+  const unavailable = others
+    .map((each) => ({ ...each, untilMs: (each.isBusy ? state.nowMs : readyAgainMs(each.pod)) + 1000 * seconds }))
+    .filter(({ untilMs }) => untilMs > state.nowMs);
+  const [first] = unavailable.toSorted((a, b) => a.untilMs - b.untilMs);
+  if (first === undefined || unavailable.length + 1 <= (others.length + 1) * restartingShare) return undefined;
+  const { name, untilMs } = first;
+  return { kind: 'later', until: `${name} has been ready for ${seconds} s (minReadySeconds)`, busy: name, untilMs };
+}
+
+/** A pod that gets ready later than this after the start of its proxy had another reason. It may do so often, so it does not count. */
+const latestReadyMs = 5 * 60_000;
+
+/** When the pod got ready after the start of its proxy. Minus infinity if it did not. */
+function readyAgainMs(pod: Pod): number {
+  const condition = pod.status?.conditions?.find(({ type }) => type === 'Ready');
+  const readyMs = parseTimestamp(condition?.lastTransitionTime) ?? 0;
+  const startedMs = parseTimestamp(proxyStatusOf(pod)?.state?.running?.startedAt) ?? 0;
+  // Kubernetes rounds the time down to a second.
+  return isPodReady(pod) && readyMs - startedMs < latestReadyMs ? readyMs + 1000 : Number.NEGATIVE_INFINITY;
+}
