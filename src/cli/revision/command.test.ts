@@ -391,6 +391,11 @@ for (const [apiVersion, kind] of [
     assert.match((await check('1-25-2', ...unused, workload)).stdout, /^shop\/\w+\/web +new pods request it/m);
   });
 
+test('revision check does not suggest a deploy for a Job', async () => {
+  const job = { ...deployment('shop/report', { 'istio.io/rev': '1-25-2' }), apiVersion: 'batch/v1', kind: 'Job' };
+  assert.match((await check('1-25-2', ...unused, job)).stdout, /Job\/report +new pods request it +let it finish/);
+});
+
 test('revision check suggests adopt for an ambient namespace with sidecars', async () => {
   const mist = namespace('mist', { 'istio.io/dataplane-mode': 'ambient', 'istio-injection': 'enabled' });
   const { stdout } = await check('1-25-2', ...injectors, ...unused, mist, deployment('mist/web'));

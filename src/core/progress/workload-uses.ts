@@ -70,6 +70,11 @@ function templateUse(workload: InventoryWorkload, situation: Situation): Reason 
   if (workload.hasAmbientProxy === true && workload.revision === revision)
     return { how: 'new pods request it', remedy: `change or remove the label ${revisionKey} of its template` };
   if (outsideMesh) return undefined;
+  if (workload.revision === revision && workload.kind === 'Job')
+    return {
+      how: 'new pods request it',
+      remedy: 'let it finish or delete it, because the template of a Job cannot change',
+    };
   if (workload.revision === revision) return { how: 'new pods request it', remedy: isSkipped ? byHand : byMutate };
   return workload.injected === revision
     ? { how: 'new pods get it from a namespace label or a tag', remedy: adoptHint }
