@@ -141,7 +141,7 @@ export class Handover {
   async #perform(step: Step, pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
     if (step.kind === 'wait') return await pause(this.#context);
     if (step.kind === 'close' && step.proxy === proxyName) this.#context.proven.add(this.#move.destination);
-    const permission = step.kind === 'restart' ? await this.#context.gate.enter(pod) : undefined;
+    const permission = step.kind === 'restart' ? await this.#context.gate.enter(pod, this.#move.isRescue) : undefined;
     if (permission?.kind === 'never') return { kind: 'stays', because: permission.because };
     // In a rescue, the other pod often does not start because of the revision that the workload leaves.
     if (permission?.kind === 'blocked')

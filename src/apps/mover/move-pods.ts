@@ -7,6 +7,7 @@ import { pause } from './handover.ts';
 import type { MoveContext, Outcome, PodMove } from './move-context.ts';
 import { movePod } from './move-pod.ts';
 import { readReplicaRefusal } from './readiness.ts';
+import { readControllerRefusal } from './restart-obstacles.ts';
 
 export interface PodToMove {
   readonly pod: Pod;
@@ -83,7 +84,9 @@ async function moveOne(context: MoveContext, { pod, move }: PodToMove, options: 
   const obstacle = await options.readObstacle?.(move);
   if (obstacle !== undefined) return { kind: 'skipped', because: obstacle };
   const refusal = hasRunningBridge(pod) ? undefined : await readReplicaRefusal(context.cluster, pod, move);
-  if (refusal !== undefined) return { kind: 'skipped', because: refusal.because };
+  // The pod may have waited long since it was prepared.
+  const { because } = refusal ?? (await readControllerRefusal(context.cluster, pod, move, context.nowMs())) ?? {};
+  if (because !== undefined) return { kind: 'skipped', because };
   return await movePod(context, { ...move, uid: pod.metadata.uid }, (step) => options.onStep(move.name, step));
 }
 

@@ -8,17 +8,13 @@ import {
   needsPublishing,
   type Pod,
   type RestartPermission,
-  restartObstacle,
   type Service,
 } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import { leanPod, leanService } from './lean-objects.ts';
-import { type Keep, listAt } from './list-at.ts';
 import { readAt } from './pod-client.ts';
 import { Publications } from './publications.ts';
-import { readObstacle, readPermission } from './restart-obstacles.ts';
-import { readEntries } from './service-entries.ts';
+import { readPermission } from './read-permission.ts';
 
 export type Permission =
   | { readonly kind: 'now' }
@@ -55,27 +51,22 @@ export class RestartGate {
   }
 
   /** Asks whether the pod's own proxy may restart now. After `now`, call `leave` when it has, and `finish` at the end of the move. */
-  enter(pod: Pod): Promise<Permission> {
+  enter(pod: Pod, isRescue = false): Promise<Permission> {
     // One pod after the other, so that two pods never publish the same Service.
-    const permission = this.#lastDecision.then(() => this.#decide(pod));
+    const permission = this.#lastDecision.then(() => this.#decide(pod, isRescue));
     this.#lastDecision = permission.catch(() => undefined);
     return permission;
   }
 
-  async #decide(pod: Pod): Promise<Permission> {
+  async #decide(pod: Pod, isRescue: boolean): Promise<Permission> {
     const { name } = pod.metadata;
+    // A pod that asks again has not restarted. Two such pods could otherwise wait for each other.
+    this.#restarting.delete(name);
     const blocked = this.#blocked.get(name);
     if (blocked !== undefined && (this.#restarting.has(blocked.busy) || this.#nowMs() < (blocked.untilMs ?? 0)))
       return blocked;
-    const obstacle = restartObstacle(pod, this.#nowMs()) ?? (await readObstacle(this.#cluster, this.#namespace, pod));
-    if (obstacle !== undefined) return { kind: 'never', because: obstacle };
-    const [pods, services, entries] = await Promise.all([
-      this.#list('pods', leanPod),
-      this.#list('services', leanService),
-      readEntries(this.#cluster, this.#namespace),
-    ]);
-    const state = { pods, services, entries, restarting: this.#restarting, nowMs: this.#nowMs() };
-    const permission = await readPermission(this.#cluster, this.#namespace, pod, state);
+    const request = { namespace: this.#namespace, restarting: this.#restarting, nowMs: this.#nowMs, isRescue };
+    const [permission, services] = await readPermission(this.#cluster, pod, request);
     if (permission.kind === 'never') return permission;
     if (permission.kind === 'alone') return await this.#waitForOther(name, permission);
     if (permission.kind === 'publish') return await this.#publish(name, permission.services);
@@ -187,10 +178,6 @@ export class RestartGate {
       await this.#published.restore(pod);
       throw error;
     }
-  }
-
-  async #list<T>(plural: string, keep: Keep<T>): Promise<readonly T[]> {
-    return await listAt(this.#cluster, `/api/v1/namespaces/${this.#namespace}/${plural}`, keep);
   }
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
-import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import { drainedAnnotations, injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { RestartGate } from './restart-gate.ts';
 import { readControllerRefusal } from './restart-obstacles.ts';
@@ -85,8 +85,10 @@ for (const [what, kind, spec, others, proxySeconds, expected] of [
     const old = Array.from({ length: others }, (_, i) => member(kind, `db-${i + 2}`, 0));
     const pods = [own, member(kind, 'db-1', 990, proxySeconds), ...old];
     let nowMs = 1_000_000;
-    const gate = new RestartGate(clusterWith({ 'sets?': [{ spec }], '/pods': pods }), 'shop', () => nowMs);
+    const cluster = clusterWith({ 'sets?': [{ spec }], '/pods': pods });
+    const gate = new RestartGate(cluster, 'shop', () => nowMs);
     assert.equal((await gate.enter(own)).kind, expected);
+    assert.equal((await new RestartGate(cluster, 'shop', () => nowMs).enter(own, true)).kind, 'now', 'a rescue');
     nowMs += 112_000;
     assert.equal((await gate.enter(own)).kind, 'now');
   });
@@ -101,4 +103,17 @@ test('a pod does not move shortly before its own deadline or that of its Job', a
     [true, false, false],
   );
   assert.equal(await isRefused({ ...ofJob, ...timed(600) } as unknown as Pod, {}), true);
+  const metadata = { ...ofJob.metadata, annotations: drainedAnnotations() };
+  const closed = { ...ofJob, metadata, status: { containerStatuses: [{ name: 'istio-proxy', containerID: 'old' }] } };
+  assert.equal(await isRefused(closed, timed(600)), false, 'no proxy serves this pod');
+});
+
+test('two pods that may restart, but ask again after their workload has shrunk, do not wait for each other', async () => {
+  const [first, second] = [member('DaemonSet', 'a', 0), member('DaemonSet', 'b', 0)];
+  const pods = [first, second, ...Array.from({ length: 18 }, (_, i) => member('DaemonSet', `db-${i}`, 0))];
+  const gate = new RestartGate(clusterWith({ 'sets?': [{ spec: parallel }], '/pods': pods }), 'shop', () => 1_000_000);
+  const enterBoth = async () => [(await gate.enter(first)).kind, (await gate.enter(second)).kind];
+  assert.deepEqual(await enterBoth(), ['now', 'now']);
+  pods.pop();
+  assert.deepEqual(await enterBoth(), ['later', 'now']);
 });

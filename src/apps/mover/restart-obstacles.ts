@@ -1,14 +1,12 @@
 // What in the cluster prevents the restart of a pod's own proxy.
 import { evictsUnready } from '../../core/progress/replace/index.ts';
 import {
-  availabilityWait,
   deadlineRefusal,
   hasRunningBridge,
+  isDrained,
   needsRollOutCheck,
   type Pod,
   type Refusal,
-  type RestartPermission,
-  restartPermission,
   rollOutObstacle,
 } from '../../core/sidecar/handover/index.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt } from '../../core/std/json.ts';
@@ -28,18 +26,6 @@ export async function readObstacle(cluster: Cluster, namespace: string, pod: Pod
   );
 }
 
-/** `restartPermission`, and then the `minReadySeconds` of the pod's controller. */
-export async function readPermission(
-  cluster: Cluster,
-  namespace: string,
-  pod: Pod,
-  state: Parameters<typeof restartPermission>[1],
-): Promise<RestartPermission> {
-  const permission = restartPermission(pod, state);
-  if (!['now', 'publish'].includes(permission.kind) || !needsRollOutCheck(pod)) return permission;
-  return (await readController(cluster, namespace, pod, (each) => availabilityWait(pod, each, state))) ?? permission;
-}
-
 /** The way back and a move that has begun continue, and keep their bridge. */
 export async function readControllerRefusal(
   cluster: Cluster,
@@ -47,7 +33,7 @@ export async function readControllerRefusal(
   move: { readonly namespace: string; readonly isRescue?: boolean },
   nowMs?: number,
 ): Promise<Refusal | undefined> {
-  if (move.isRescue === true || hasRunningBridge(pod)) return undefined;
+  if (move.isRescue === true || hasRunningBridge(pod) || isDrained(pod)) return undefined;
   const because = await readRollOutObstacle(cluster, move.namespace, pod);
   if (because !== undefined) return { because, hint: 'wait for the roll-out; if it is stuck, repair or undo it' };
   if (nowMs === undefined) return undefined;

@@ -52,15 +52,12 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
 }
 
 async function tryInPlace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
-  const { cluster, podHttp, isServed, readMetrics } = context;
+  const { cluster, podHttp, isServed } = context;
   const { namespace, to, isUrgent = false, hasBegun = false } = request;
   const isBack = goesBack(pod, request) && isServed(to);
   const prepared = await preparePod(cluster, pod, {
-    selecting: await selectingFor(context, request),
-    metrics: await readMetrics(namespace),
-    stuck: await context.readStuck?.(namespace),
+    ...(await readNamespaceFacts(context, request)),
     podHttp,
-    nowMs: context.nowMs(),
     namespace,
     revision: to,
     isMover: true,
@@ -76,6 +73,15 @@ async function tryInPlace(context: WayContext, pod: Pod, request: Request): Prom
     (hasBegun ? undefined : await readReplicaRefusal(cluster, pod, prepared.move));
   if (refusal !== undefined) return refused('in-place', refusal);
   return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid } };
+}
+
+async function readNamespaceFacts(context: WayContext, request: Request) {
+  return {
+    selecting: await selectingFor(context, request),
+    metrics: await context.readMetrics(request.namespace),
+    stuck: await context.readStuck?.(request.namespace),
+    nowMs: context.nowMs(),
+  };
 }
 
 /** `fairway move` only warns of a bridge that stays, because a person reads its output. */

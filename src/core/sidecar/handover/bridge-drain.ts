@@ -1,7 +1,7 @@
 // How long the bridge of a deleted pod stays, and how long it accepts connections.
 import { parseDurationMs } from '../../std/duration.ts';
-import { asObject, objectAt, textAt } from '../../std/json.ts';
-import { hasUncountedSleep, preStopSeconds, usualDrainDurationMs } from '../../workload/index.ts';
+import { asObject, textAt } from '../../std/json.ts';
+import { preStopSeconds, usualDrainDurationMs } from '../../workload/index.ts';
 import type { Container, Pod } from './pod.ts';
 import { configOf, variableOf } from './variables.ts';
 
@@ -33,9 +33,10 @@ export function drainDurationOf(pod: Pod, own: Container): string | undefined {
   return `${Math.max(seconds, Math.ceil((configuredMs ?? 0) / 1000))}s`;
 }
 
-/** Such a hook can take the whole grace period. */
-function hasUntimedHook(container: Container): boolean {
-  const object = asObject(container);
-  const hasHook = 'preStop' in objectAt(object, 'lifecycle');
-  return hasHook && (preStopSeconds(object) === 0 || hasUncountedSleep(object));
+/** A hook that does more than sleep can take the whole grace period. */
+function hasUntimedHook({ lifecycle }: Container): boolean {
+  const { exec, httpGet } = lifecycle?.preStop ?? {};
+  return httpGet !== undefined || (exec !== undefined && !onlySleep.test(exec.command?.join(' ') ?? ''));
 }
+
+const onlySleep = /^(?:\S{0,64}sh -c )?\S{0,64}sleep \d{1,6}[smh]?$/;

@@ -81,8 +81,8 @@ for (const [graceSeconds, hook, config, stays, accepts] of [
   [120, 'sleep 90', '{}', '120s', '120s'],
   [3600, 'sleep 90', '{"drainDuration":"5s"}', '150s', '150s'],
   [30, '', '{"concurrency":2,"drainDuration":"2m"}', '30s', '120s'],
-  [600, 'sleep 5; sleep $DELAY', '{}', '65s', '600s'],
-  [600, '/app/drain', '{}', '60s', '600s'],
+  [600, 'sleep 5; /app/drain', '{}', '65s', '600s'],
+  [600, 'sleep $DELAY', '{}', '60s', '600s'],
   [9000, 'sleep 2h', '{}', '7260s', '3600s'],
 ] as const)
   test(`a signalled bridge stays for ${stays}: grace period ${graceSeconds} s, preStop "${hook}", ${config}`, () => {

@@ -66,7 +66,7 @@ export interface Container {
   readonly lifecycle?: {
     readonly preStop?: {
       readonly sleep?: { readonly seconds: number };
-      readonly exec?: object;
+      readonly exec?: { readonly command?: readonly string[] };
       readonly httpGet?: object;
     };
   };

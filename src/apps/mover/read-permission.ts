@@ -1,0 +1,46 @@
+// Reads what decides whether the proxy of a pod may restart now.
+import {
+  availabilityWait,
+  needsRollOutCheck,
+  type Pod,
+  type RestartPermission,
+  restartObstacle,
+  restartPermission,
+  type Service,
+} from '../../core/sidecar/handover/index.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import { leanPod, leanService } from './lean-objects.ts';
+import { listAt } from './list-at.ts';
+import { readController } from './pod-controller.ts';
+import { readObstacle } from './restart-obstacles.ts';
+import { readEntries } from './service-entries.ts';
+
+interface Request {
+  readonly namespace: string;
+  /** The names of the pods whose proxies this call restarts. */
+  readonly restarting: ReadonlySet<string>;
+  readonly nowMs: () => number;
+  /** A rescue does not wait for `minReadySeconds`, because that would also delay the rescue of other workloads. */
+  readonly isRescue: boolean;
+}
+
+/** Also returns the Services of the namespace. */
+export async function readPermission(
+  cluster: Cluster,
+  pod: Pod,
+  { namespace, restarting, nowMs, isRescue }: Request,
+): Promise<readonly [RestartPermission, readonly Service[]]> {
+  const obstacle = restartObstacle(pod, nowMs()) ?? (await readObstacle(cluster, namespace, pod));
+  if (obstacle !== undefined) return [{ kind: 'never', because: obstacle }, []];
+  const [pods, services, entries] = await Promise.all([
+    listAt(cluster, `/api/v1/namespaces/${namespace}/pods`, leanPod),
+    listAt(cluster, `/api/v1/namespaces/${namespace}/services`, leanService),
+    readEntries(cluster, namespace),
+  ]);
+  const state = { pods, services, entries, restarting, nowMs: nowMs() };
+  const permission = restartPermission(pod, state);
+  if (isRescue || !['now', 'publish'].includes(permission.kind) || !needsRollOutCheck(pod))
+    return [permission, services];
+  const wait = await readController(cluster, namespace, pod, (each) => availabilityWait(pod, each, state));
+  return [wait ?? permission, services];
+}
