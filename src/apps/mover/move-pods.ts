@@ -1,11 +1,12 @@
 // Moves several pods of a namespace, some at the same time. The other pods of a workload wait for its trial, and do not begin if a pod fails.
 // If another call takes over a pod, no further pod begins.
-import { hasRunningBridge, type Pod, type Step } from '../../core/sidecar/handover/index.ts';
+import { hasRunningBridge, isOver, type Pod, type Step } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { controllerKey } from '../../core/workload/index.ts';
 import { pause } from './handover.ts';
 import type { MoveContext, Outcome, PodMove } from './move-context.ts';
 import { movePod } from './move-pod.ts';
+import { PodClient } from './pod-client.ts';
 import { readReplicaRefusal } from './readiness.ts';
 import { readControllerRefusal } from './restart-obstacles.ts';
 
@@ -84,10 +85,18 @@ async function moveOne(context: MoveContext, { pod, move }: PodToMove, options: 
   const obstacle = await options.readObstacle?.(move);
   if (obstacle !== undefined) return { kind: 'skipped', because: obstacle };
   const refusal = hasRunningBridge(pod) ? undefined : await readReplicaRefusal(context.cluster, pod, move);
-  // The pod may have waited long since it was prepared.
-  const { because } = refusal ?? (await readControllerRefusal(context.cluster, pod, move, context.nowMs())) ?? {};
-  if (because !== undefined) return { kind: 'skipped', because };
+  if (refusal !== undefined) return { kind: 'skipped', because: refusal.because };
+  const late = await readLateRefusal(context, { pod, move });
+  if (late !== undefined) return { kind: 'skipped', because: late.because };
   return await movePod(context, { ...move, uid: pod.metadata.uid }, (step) => options.onStep(move.name, step));
+}
+
+/** The pod may have waited long since it was prepared. One that has ended meanwhile is not refused. */
+async function readLateRefusal(context: MoveContext, { pod, move }: PodToMove) {
+  const refusal = await readControllerRefusal(context.cluster, pod, move, context.nowMs());
+  if (refusal === undefined) return undefined;
+  const present = await new PodClient(context, { ...move, uid: pod.metadata.uid }).read();
+  return present === undefined || isOver(present) ? undefined : refusal;
 }
 
 /** Adds an unexpected error to `bugs`. */

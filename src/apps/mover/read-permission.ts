@@ -24,14 +24,13 @@ interface Request {
   readonly isRescue: boolean;
 }
 
-/** Also returns the Services of the namespace. */
 export async function readPermission(
   cluster: Cluster,
   pod: Pod,
   { namespace, restarting, nowMs, isRescue }: Request,
-): Promise<readonly [RestartPermission, readonly Service[]]> {
+): Promise<{ readonly permission: RestartPermission; readonly services: readonly Service[] }> {
   const obstacle = restartObstacle(pod, nowMs()) ?? (await readObstacle(cluster, namespace, pod));
-  if (obstacle !== undefined) return [{ kind: 'never', because: obstacle }, []];
+  if (obstacle !== undefined) return { permission: { kind: 'never', because: obstacle }, services: [] };
   const [pods, services, entries] = await Promise.all([
     listAt(cluster, `/api/v1/namespaces/${namespace}/pods`, leanPod),
     listAt(cluster, `/api/v1/namespaces/${namespace}/services`, leanService),
@@ -40,7 +39,7 @@ export async function readPermission(
   const state = { pods, services, entries, restarting, nowMs: nowMs() };
   const permission = restartPermission(pod, state);
   if (isRescue || !['now', 'publish'].includes(permission.kind) || !needsRollOutCheck(pod))
-    return [permission, services];
+    return { permission, services };
   const wait = await readController(cluster, namespace, pod, (each) => availabilityWait(pod, each, state));
-  return [wait ?? permission, services];
+  return { permission: wait ?? permission, services };
 }

@@ -66,7 +66,7 @@ export class RestartGate {
     if (blocked !== undefined && (this.#restarting.has(blocked.busy) || this.#nowMs() < (blocked.untilMs ?? 0)))
       return blocked;
     const request = { namespace: this.#namespace, restarting: this.#restarting, nowMs: this.#nowMs, isRescue };
-    const [permission, services] = await readPermission(this.#cluster, pod, request);
+    const { permission, services } = await readPermission(this.#cluster, pod, request);
     if (permission.kind === 'never') return permission;
     if (permission.kind === 'alone') return await this.#waitForOther(name, permission);
     if (permission.kind === 'publish') return await this.#publish(name, permission.services);

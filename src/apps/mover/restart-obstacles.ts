@@ -26,7 +26,7 @@ export async function readObstacle(cluster: Cluster, namespace: string, pod: Pod
   );
 }
 
-/** The way back and a move that has begun continue, and keep their bridge. */
+/** Never refuses a rescue or a move that has begun, because the pod may have no working proxy. */
 export async function readControllerRefusal(
   cluster: Cluster,
   pod: Pod,

@@ -33,7 +33,7 @@ export async function findSidecarEndpointDefect(proxies: Proxies): Promise<strin
 export async function findEndpointDefect(proxies: Proxies, clusters: ReadonlySet<string>): Promise<string | undefined> {
   const name = await findLostEndpoints(proxies, clusters);
   if (name === undefined) return undefined;
-  return `the new proxy has no endpoints for ${escapeControls(name)}, but the old one does; check that its istiod reaches all clusters, with \`istioctl remote-clusters\`, or restart the pod if that Service has no pods`;
+  return `the new proxy has no endpoints for ${escapeControls(name)}, but the old one does; check that its istiod reaches all clusters, with \`istioctl remote-clusters\`. If that Service really has no endpoints, restart this pod instead`;
 }
 
 async function findLostEndpoints({ old, fresh }: Proxies, clusters: ReadonlySet<string>) {

@@ -13,7 +13,7 @@ export async function findLostKeys({ old, fresh }: Proxies): Promise<string | un
   const issuers: Query = [`/config_dump?resource=dynamic_listeners&mask=active_state${filter}`, issuerField];
   const lost = await namesOf(withoutKeys(fresh), issuers);
   if (lost.size === 0) return undefined;
-  // A rule with an issuer has such a name too, but its keys follow the issuer.
+  // Every rule has a name like `origins-0`. It counts only if no `issuer` comes between it and the keys.
   const known = await namesOf(followedBy(old, issuerField, /"inline_string"|"remote_jwks"/), issuers);
   const [issuer] = lost.intersection(known).difference(await namesOf(withoutKeys(old), issuers));
   if (issuer === undefined) return undefined;

@@ -39,4 +39,4 @@ function hasUntimedHook({ lifecycle }: Container): boolean {
   return httpGet !== undefined || (exec !== undefined && !onlySleep.test(exec.command?.join(' ') ?? ''));
 }
 
-const onlySleep = /^(?:\S{0,64}sh -c )?\S{0,64}sleep \d{1,6}[smh]?$/;
+const onlySleep = /^(?:[\w/]{0,64}sh -c )?(?:(?:\/usr)?\/bin\/)?sleep \d{1,6}[smh]?\s?$/;

@@ -11,7 +11,7 @@ const longestMoveMs = 30 * 60_000;
 export function deadlineRefusal(pod: Pod, job: JsonObject, nowMs: number): Refusal | undefined {
   if (Math.min(deadlineMs(asObject(pod)), deadlineMs(job)) - nowMs > longestMoveMs) return undefined;
   return {
-    because: 'its activeDeadlineSeconds end within 30 minutes, and a second proxy could delay its end beyond them',
+    because: 'its activeDeadlineSeconds expire within 30 minutes, and a move could make it miss that deadline',
     hint: 'wait until the pod has ended',
   };
 }

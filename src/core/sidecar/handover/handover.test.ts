@@ -82,6 +82,7 @@ for (const [graceSeconds, hook, config, stays, accepts] of [
   [3600, 'sleep 90', '{"drainDuration":"5s"}', '150s', '150s'],
   [30, '', '{"concurrency":2,"drainDuration":"2m"}', '30s', '120s'],
   [600, 'sleep 5; /app/drain', '{}', '65s', '600s'],
+  [600, '/app/drain;sleep 5', '{}', '65s', '600s'],
   [600, 'sleep $DELAY', '{}', '60s', '600s'],
   [9000, 'sleep 2h', '{}', '7260s', '3600s'],
 ] as const)
