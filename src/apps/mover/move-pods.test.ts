@@ -47,7 +47,7 @@ test('a pod whose move the cluster refuses does not stop the moves of other pods
   assert.deepEqual(await resultsOf(send, ['refused', 'deleted'].map(podNamed)), ['refused: stopped', 'deleted: gone']);
 });
 
-test('a pod whose deadline is near when its turn comes does not begin, unless it has gone', async () => {
+test('a pod near its deadline is skipped when its turn comes, but a deleted one counts as gone', async () => {
   const timed = { spec: { containers: [], activeDeadlineSeconds: 60 }, status: { startTime: '1970-01-01T00:00:00Z' } };
   const pods = ['runs', 'deleted'].map((name) => ({ metadata: { name }, ...timed }) as unknown as Pod);
   const send: Cluster['send'] = ({ path }) =>

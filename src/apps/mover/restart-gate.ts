@@ -105,6 +105,7 @@ export class RestartGate {
     return later;
   }
 
+  /** Keeps the answer for up to five minutes, so that a waiting pod does not list the namespace at each poll. */
   async #waitForAvailable(pod: string, later: Of<'later'>): Promise<Permission> {
     await this.#published.restore(pod);
     for (const key of [pod, `${pod} endpoints`]) this.#waiting.delete(key);

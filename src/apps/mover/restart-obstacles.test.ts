@@ -52,7 +52,7 @@ test('a stuck roll-out of its DaemonSet keeps a pod from moving, and on the way 
   assert.equal((await new RestartGate(cluster, 'shop', () => 0).enter(old)).kind, 'never');
 });
 
-/** A cluster with these items, by a part of their path. */
+/** A cluster that returns these lists. The keys are parts of paths. */
 function clusterWith(lists: Readonly<Record<string, readonly object[]>>): Cluster {
   const itemsAt = (path: string) => Object.entries(lists).find(([part]) => path.includes(part))?.[1] ?? [];
   return {
@@ -80,7 +80,7 @@ for (const [what, kind, spec, others, proxySeconds, expected] of [
   ['OnDelete', 'StatefulSet', { ...parallel, updateStrategy: { type: 'OnDelete' } }, 1, 990, 'now'],
   ['a pod whose proxy started long ago', 'StatefulSet', parallel, 1, 0, 'now'],
 ] as const)
-  test(`during the minReadySeconds of another pod, with ${what}, a proxy may restart: ${expected}`, async () => {
+  test(`${what}: a proxy restarts ${expected} if another pod has just become ready`, async () => {
     const own = member(kind, 'db-0', 0);
     const old = Array.from({ length: others }, (_, i) => member(kind, `db-${i + 2}`, 0));
     const pods = [own, member(kind, 'db-1', 990, proxySeconds), ...old];
@@ -108,7 +108,7 @@ test('a pod does not move shortly before its own deadline or that of its Job', a
   assert.equal(await isRefused(closed, timed(600)), false, 'no proxy serves this pod');
 });
 
-test('two pods that may restart, but ask again after their workload has shrunk, do not wait for each other', async () => {
+test('two pods do not wait for each other if their workload shrinks before their restarts', async () => {
   const [first, second] = [member('DaemonSet', 'a', 0), member('DaemonSet', 'b', 0)];
   const pods = [first, second, ...Array.from({ length: 18 }, (_, i) => member('DaemonSet', `db-${i}`, 0))];
   const gate = new RestartGate(clusterWith({ 'sets?': [{ spec: parallel }], '/pods': pods }), 'shop', () => 1_000_000);

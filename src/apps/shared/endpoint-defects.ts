@@ -16,8 +16,8 @@ const clustersAtOnce = 50;
 const called: Query = ['/clusters', /^(outbound\|[^:\n]{1,256})::.{1,256}::cx_total::[1-9]/gm];
 
 /**
- * A sidecar can have all Services of the mesh, so only those count that the old one has called.
- * In a large mesh Envoy may not list them in time. That must not stop every move, so the check is then skipped.
+ * Checks only the Services that the old sidecar has called, because a sidecar can know all Services of the mesh.
+ * In a large mesh Envoy may not answer in time. The check is then skipped, so that it does not stop every move.
  */
 export async function findSidecarEndpointDefect(proxies: Proxies): Promise<string | undefined> {
   try {

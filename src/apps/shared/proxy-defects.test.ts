@@ -103,7 +103,7 @@ for (const [what, old, fresh, expected] of [
     /keys of the JWT issuer origins-1,/,
   ],
   [
-    'a rule without an issuer and without keys is new',
+    'a new rule has neither issuer nor keys',
     { active_state: `  "origins-0": {\n${issuers({ a: 'key' }).active_state}` },
     { active_state: `  "origins-0": {\n${placeholder}\n` },
     /^none$/,

@@ -21,6 +21,7 @@ interface Situation {
 }
 
 const byMutate = 'deploy it with `fairway mutate`';
+const forJob = 'let it finish or delete it, because the template of a Job cannot change';
 const byHand = `change the label ${revisionKey} of its template yourself, because rollouts.yml does not apply to its namespace`;
 
 export function workloadUses(revision: string, cluster: ClusterState): readonly (Reason & { readonly by: string })[] {
@@ -70,12 +71,9 @@ function templateUse(workload: InventoryWorkload, situation: Situation): Reason 
   if (workload.hasAmbientProxy === true && workload.revision === revision)
     return { how: 'new pods request it', remedy: `change or remove the label ${revisionKey} of its template` };
   if (outsideMesh) return undefined;
-  if (workload.revision === revision && workload.kind === 'Job')
-    return {
-      how: 'new pods request it',
-      remedy: 'let it finish or delete it, because the template of a Job cannot change',
-    };
-  if (workload.revision === revision) return { how: 'new pods request it', remedy: isSkipped ? byHand : byMutate };
+  const redeploy = isSkipped ? byHand : byMutate;
+  if (workload.revision === revision)
+    return { how: 'new pods request it', remedy: workload.kind === 'Job' ? forJob : redeploy };
   return workload.injected === revision
     ? { how: 'new pods get it from a namespace label or a tag', remedy: adoptHint }
     : undefined;

@@ -53,7 +53,7 @@ interface Results {
   readonly waves: readonly Wave[];
 }
 
-/** Namespaces that have waited this long and have no place share a spare one. */
+/** After this wait, a namespace without a moving pod may use one spare place. */
 const longWaitMs = 600_000;
 
 /**
@@ -75,7 +75,7 @@ export function slowStartTest({ stops, successes, waves }: Results, nowMs: numbe
       (each) => each.reason !== 'interrupted' && each.to === to && nowMs - each.beganMs < slowMs,
     );
     const own = tries.filter((each) => each.namespace === namespace);
-    // One tenant could keep all places, with moves that neither fail nor succeed.
+    // Without the spare place, one tenant could keep all places, with moves that neither fail nor succeed.
     const spare = own.length === 0 && waiting.has(namespace) ? 1 : 0;
     return tries.length + failures.namespaces(to) < most + spare && own.length + failures.workloads(move) < most;
   };

@@ -5,7 +5,7 @@
 //      ▼
 //   label restored ── the ReplicaSet adopts the pod ─────────────▶ record removed
 //      └───────────── the ReplicaSet does not exist ─────────────▶ deleted
-import { hasEnded, isDeleted, isPodReady, type Pod } from '../../sidecar/handover/index.ts';
+import { hasEnded, isDeleted, isPodReady, type Pod, readinessChangedMs } from '../../sidecar/handover/index.ts';
 import { parseRfc3339 } from '../../std/rfc3339.ts';
 import { ownerOf, proxyRevision, revisionName, selects } from '../../workload/index.ts';
 import { countOthers, type Deployment, podsOf, type ReplicaSet, type Replicas } from './observed.ts';
@@ -97,8 +97,7 @@ function newPodsOf({ set, replicas }: Remaining, { since }: Replacement): readon
   return podsOf(set, replicas).filter((pod) => createdMs(pod) >= (parseRfc3339(since) ?? 0) - skewMs);
 }
 
-const readySinceMs = ({ status }: Pod): number =>
-  parseRfc3339(status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime ?? '') ?? 0;
+const readySinceMs = (pod: Pod): number => readinessChangedMs(pod) ?? 0;
 const createdMs = ({ metadata }: Pod): number => parseRfc3339(metadata.creationTimestamp ?? '') ?? 0;
 
 /** Krispr lets a pod pass if it does not answer in time, so the real pod can differ from that of the dry run. */

@@ -20,7 +20,7 @@ export function staySeconds({ spec }: Pod, own: Container): number {
   return Math.ceil(Math.min(terminationGracePeriodSeconds, Math.max(...hooks) + drain));
 }
 
-/** Older agents of Istio do not start with a longer `drainDuration`. */
+/** Older agents of Istio reject a `drainDuration` above one hour. */
 const longestDrainSeconds = 3600;
 
 /** Envoy closes its ports when `drainDuration` has passed since the signal. Undefined: Istio's default is long enough. */

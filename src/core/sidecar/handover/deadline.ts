@@ -3,9 +3,7 @@ import { asObject, type JsonObject, objectAt, textAt } from '../../std/json.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import type { Refusal } from './memory.ts';
 import type { Pod } from './pod.ts';
-
-/** A move can wait twice for long connections. */
-const longestMoveMs = 30 * 60_000;
+import { longestMoveMs } from './policy.ts';
 
 /** @param job the pod's Job, or an empty object */
 export function deadlineRefusal(pod: Pod, job: JsonObject, nowMs: number): Refusal | undefined {

@@ -76,6 +76,10 @@ for (const [graceSeconds, env, expected] of [
   });
 
 for (const [graceSeconds, hook, config, stays, accepts] of [
+  [30, 20, '{}', '30s', undefined],
+  [3600, 0, '{}', '60s', '60s'],
+  [120, 90, '{}', '120s', '120s'],
+  [3600, 90, '{"drainDuration":"5s"}', '150s', '150s'],
   [30, 'sleep 20', '{}', '30s', undefined],
   [3600, '', '{}', '60s', '60s'],
   [120, 'sleep 90', '{}', '120s', '120s'],
@@ -87,8 +91,9 @@ for (const [graceSeconds, hook, config, stays, accepts] of [
   [9000, 'sleep 2h', '{}', '7260s', '3600s'],
 ] as const)
   test(`a signalled bridge stays for ${stays}: grace period ${graceSeconds} s, preStop "${hook}", ${config}`, () => {
+    const preStop = typeof hook === 'number' ? { sleep: { seconds: hook } } : { exec: { command: ['sh', '-c', hook] } };
     const containers = [
-      { name: 'app', lifecycle: hook === '' ? {} : { preStop: { exec: { command: ['sh', '-c', hook] } } } },
+      { name: 'app', lifecycle: hook === '' ? {} : { preStop } },
       { name: 'istio-proxy', env: [{ name: 'PROXY_CONFIG', value: config }] },
     ];
     const bridge = bridgeFor({ ...old, spec: { containers, terminationGracePeriodSeconds: graceSeconds } }, next);

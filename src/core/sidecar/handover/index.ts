@@ -87,7 +87,7 @@ export {
   restoringPatch,
   rollOutPolicy,
 } from './publication.ts';
-export { recoveryMs, replicaRefusal, trialMs } from './readiness.ts';
+export { readinessChangedMs, recoveryMs, replicaRefusal, trialMs } from './readiness.ts';
 export {
   type Destination,
   hasLostBridge,

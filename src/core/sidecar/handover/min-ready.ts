@@ -6,9 +6,10 @@ import { controllerKey } from '../../workload/index.ts';
 import { replacesUnavailable } from './outdated-template.ts';
 import { type PodsState, peersOf } from './peers.ts';
 import { isPodReady, type Pod, proxyStatusOf } from './pod.ts';
+import { readinessChangedMs } from './readiness.ts';
 import { type RestartPermission, restartingShare } from './restart.ts';
 
-/** Undefined if the pod's proxy need not wait until another pod of its controller is available. */
+/** Makes a restart wait while too many other pods of the controller are unavailable. Undefined: it need not wait. */
 export function availabilityWait(pod: Pod, controller: JsonObject, state: PodsState): RestartPermission | undefined {
   const seconds = Number(objectAt(controller, 'spec')['minReadySeconds'] ?? 0);
   if (seconds === 0 || !replacesUnavailable(pod, controller)) return undefined;
@@ -23,13 +24,12 @@ export function availabilityWait(pod: Pod, controller: JsonObject, state: PodsSt
   return { kind: 'later', until: `${name} has been ready for ${seconds} s (minReadySeconds)`, busy: name, untilMs };
 }
 
-/** A pod that gets ready later than this after the start of its proxy had another reason. It may do so often, so it does not count. */
+/** A pod counts only if it got ready this soon after its proxy started. Otherwise a pod whose readiness flaps could block all restarts. */
 const latestReadyMs = 5 * 60_000;
 
 /** When the pod got ready after the start of its proxy. Minus infinity if it did not. */
 function readyAgainMs(pod: Pod): number {
-  const condition = pod.status?.conditions?.find(({ type }) => type === 'Ready');
-  const readyMs = parseTimestamp(condition?.lastTransitionTime) ?? 0;
+  const readyMs = readinessChangedMs(pod) ?? 0;
   const startedMs = parseTimestamp(proxyStatusOf(pod)?.state?.running?.startedAt) ?? 0;
   // Kubernetes rounds the time down to a second.
   return isPodReady(pod) && readyMs - startedMs < latestReadyMs ? readyMs + 1000 : Number.NEGATIVE_INFINITY;

@@ -1,8 +1,14 @@
 // A proxy that is ready can still break the calls of its application. The readiness of the pod shows that, as in a rolling update.
+import { parseTimestamp } from '../../std/rfc3339.ts';
 import { controllerKey, injectedRevision } from '../../workload/index.ts';
 import type { Refusal } from './memory.ts';
 import { bridgePrefix, hasRunningBridge, isOver, isPodReady, type Pod, proxyName } from './pod.ts';
 import { recordOf } from './record.ts';
+
+/** When the pod last became ready or unready. Undefined if it has no condition `Ready`. */
+export function readinessChangedMs({ status }: Pod): number | undefined {
+  return parseTimestamp(status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime);
+}
 
 /** Limits how long a pod with slow probes occupies a place of the mover. */
 const longestRecoveryMs = 600_000;

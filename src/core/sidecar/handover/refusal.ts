@@ -14,7 +14,7 @@ import {
   proxyOf,
   proxyStatusOf,
 } from './pod.ts';
-import { longestGraceSeconds } from './policy.ts';
+import { longestGraceSeconds, longestMoveMs } from './policy.ts';
 import { isDrained, recordOf } from './record.ts';
 import { configOf } from './variables.ts';
 
@@ -170,8 +170,7 @@ export function moverRefusal({ metadata }: Pod): Refusal | undefined {
 
 /** How long the mover leaves a pod to `fairway move`, from the start of its bridge. */
 function commandMs(pod: Pod, urgentTo: string | undefined): number {
-  // A move waits twice for long connections.
-  if (urgentTo === undefined) return 30 * 60_000;
+  if (urgentTo === undefined) return longestMoveMs;
   return recordOf(pod)?.revision === urgentTo ? 2 * 60_000 : Number.NEGATIVE_INFINITY;
 }
 

@@ -2,6 +2,7 @@
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { recentCrashes } from './peers.ts';
 import { hasEnded, isDeleted, isPodReady, type Pod } from './pod.ts';
+import { readinessChangedMs } from './readiness.ts';
 import { restartPermission, type Service } from './restart.ts';
 
 export interface StuckPods {
@@ -17,10 +18,8 @@ const crashLoop = 4;
 
 /** The pods of a namespace that are ready or stuck. One in a crash loop gets an empty status, so that it is not ready. Undefined if none is stuck. */
 export function readyOrStuck(pods: readonly Pod[], nowMs: number): readonly Pod[] | undefined {
-  const isStuck = ({ metadata, status }: Pod): boolean => {
-    const since = status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;
-    return nowMs - (parseTimestamp(since ?? metadata.creationTimestamp) ?? nowMs) > stuckMs;
-  };
+  const isStuck = (pod: Pod): boolean =>
+    nowMs - (readinessChangedMs(pod) ?? parseTimestamp(pod.metadata.creationTimestamp) ?? nowMs) > stuckMs;
   const lasting = pods
     .filter((pod) => !hasEnded(pod))
     .flatMap((pod) => {

@@ -38,6 +38,7 @@ export function removedIn(group: Group, kind: 'upgrade' | 'rollback'): readonly 
   // A rollback is urgent, so it goes on if only the machines of its first step are lost, and the next step leaves a healthy one.
   const mayGoOn = kind === 'rollback' && machines.filter(({ isHealthy }) => isHealthy).length > limitOf(group);
   const isOneStep = new Set(own.map((each) => updateStartOf(each).atMs)).size === 1;
+  // The limit includes the lost machines only after one step. Otherwise it would grow with each further loss.
   const tolerated = mayGoOn ? limitOf(isOneStep ? { ...group, machines: [...machines, ...own] } : group) : 0;
   return own.length <= tolerated || machines.some(hasWorked) ? [] : own;
 }
