@@ -132,3 +132,23 @@ for (const [revision, next] of [
     const stdin = listText(...Object.values(lists).flat(), { apiVersion: 'v1', kind: 'Pod', metadata: own });
     assert.match((await capture(['adopt', '--manifests', '-'], { ...(await serve(t, 201, {})), stdin })).stdout, next);
   });
+
+test('adopt warns of workloads that create pods from an earlier template', async (t) => {
+  const workload = (name: string, spec: object, status = {}) => ({
+    ...deployment(`shop/${name}`),
+    spec: { ...spec, template: { metadata: { labels }, spec: {} } },
+    status,
+  });
+  const updateStrategy = { rollingUpdate: { partition: 1 } };
+  const objects = {
+    ...lists,
+    deployments: [workload('web', {}), workload('paused', { paused: true })],
+    statefulsets: [
+      workload('split', { updateStrategy }, { currentRevision: 'a', updateRevision: 'b' }),
+      workload('same', { updateStrategy }, { currentRevision: 'a', updateRevision: 'a' }),
+    ],
+  };
+  const { stderr } = await capture(['adopt', '--context', 'a'], await serve(t, 201, { metadata: { labels } }, objects));
+  const names = Array.from(stderr.matchAll(/(shop\/[\w/]+).*an earlier template/g), ([, name]) => name);
+  assert.deepEqual(new Set(names), new Set(['shop/Deployment/paused', 'shop/StatefulSet/split']), stderr);
+});

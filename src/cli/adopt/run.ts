@@ -25,6 +25,7 @@ import { adoptionFacts, readAdoptions } from '../shared/read-adoptions.ts';
 import { ruleFacts } from '../shared/rule-facts.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { readWorkloads, workloadFacts } from '../shared/workloads.ts';
+import { earlierTemplates } from './earlier-templates.ts';
 import { adoptionTable, notes } from './print.ts';
 
 export interface AdoptFlags extends ClusterAccess, ClusterRulesFlags {
@@ -69,9 +70,9 @@ async function readFacts(
     isPolicyBound(cluster),
     readPods(cluster, namespace),
   ]);
-  writeProblems(remoteFindings(configurations), io);
   const kinds = read?.fleet.kinds ?? [];
   const objects = await readWorkloads(cluster, kinds, replicaSets);
+  writeProblems([...remoteFindings(configurations), ...earlierTemplates(objects, namespace)], io);
   const workloads = objects.map((each) => workloadFacts(each));
   const holds = activeHolds(await holdConfigMapsOf(cluster).catch(noneIfForbidden), io.nowMs());
   const served = servedByAll(configurations.map(servedBy));
