@@ -2,6 +2,8 @@
 import { pinnedProblems } from '../../core/rollout/reach/index.ts';
 import {
   backupRisks,
+  deployRisks,
+  needsRollOutCheck,
   type Pod,
   type StuckPods,
   stayingBridge,
@@ -14,6 +16,7 @@ import { pinnedImageOf } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodMove } from './move-context.ts';
 import { undoneByRestart } from './new-pod.ts';
+import { readController } from './pod-controller.ts';
 import { readRollOutObstacle } from './restart-obstacles.ts';
 import { readEntryObstacle } from './service-entries.ts';
 
@@ -38,7 +41,13 @@ export async function readWarnings(cluster: Cluster, pod: Pod, move: PodMove, re
     (await readRollOutObstacle(cluster, namespace, pod));
   const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs }, obstacle);
   const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
-  return [...undone, ...pinned, ...staying, ...settings, ...backupRisks(pod)];
+  const deploys = move.isRescue === true && !isMover ? await readDeployRisks(cluster, namespace, pod) : [];
+  return [...undone, ...pinned, ...staying, ...settings, ...deploys, ...backupRisks(pod)];
+}
+
+export async function readDeployRisks(cluster: Cluster, namespace: string, pod: Pod): Promise<readonly Problem[]> {
+  if (!needsRollOutCheck(pod)) return [];
+  return (await readController(cluster, namespace, pod, (each) => deployRisks(pod, each, namespace))) ?? [];
 }
 
 function pinnedWarnings(pod: Pod, { image, revision }: PodMove['destination']): readonly Problem[] {

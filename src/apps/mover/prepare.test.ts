@@ -59,7 +59,7 @@ async function prepare(pod: Pod, revision: string, { tag, namespaceLabels, lists
     }
     if (method === 'PATCH') return Promise.resolve({ status: 200, body: patched });
     if (method !== 'POST')
-      return Promise.resolve({ status: 200, body: { items: lists[path.split('/').at(-1) ?? ''] } });
+      return Promise.resolve({ status: 200, body: { items: lists[path.split('?')[0]?.split('/').at(-1) ?? ''] } });
     if (revision === 'down') return Promise.resolve({ status: 500, body: { message: 'failed calling webhook' } });
     const { labels: asked } = (body as Pod).metadata;
     if (tag !== undefined && asked?.['istio.io/rev'] !== tag) return Promise.resolve({ status: 200, body });
@@ -354,6 +354,22 @@ for (const [what, spec, expected] of [
     const prepared = await prepare({ ...old, spec: { ...spec, initContainers: [init] } }, 'b-2', { isBack: false });
     assert.ok(prepared.kind === 'moves', JSON.stringify(prepared));
     assert.match(prepared.warnings.map(({ code, message }) => `${code}: ${message}`).join(), expected);
+  });
+
+for (const [what, isUrgent, minReadySeconds, expected] of [
+  ['a rescue', true, 120, ['deploy-too-soon shop/DaemonSet/logs']],
+  ['a rescue without minReadySeconds', true, 0, []],
+  ['an upgrade, which waits', false, 120, []],
+] as const)
+  test(`the warnings about the next deploy of a DaemonSet in ${what}`, async () => {
+    const metadata = { ...old.metadata, ownerReferences: [{ kind: 'DaemonSet', name: 'logs', controller: true }] };
+    const lists = { daemonsets: [{ spec: { minReadySeconds } }] };
+    const prepared = await prepare({ ...old, metadata }, 'b-2', { isBack: false, isUrgent, lists });
+    assert.ok(prepared.kind === 'moves', JSON.stringify(prepared));
+    assert.deepEqual(
+      prepared.warnings.map(({ code, path }) => `${code} ${path}`),
+      expected,
+    );
   });
 
 for (const [what, env, to, isOpen, expected] of [

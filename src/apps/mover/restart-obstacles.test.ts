@@ -71,11 +71,17 @@ function member(kind: string, name: string, readySeconds: number, proxySeconds =
 }
 
 const parallel = { minReadySeconds: 120, podManagementPolicy: 'Parallel' };
+const surging = (maxSurge: number | string) => ({
+  minReadySeconds: 120,
+  updateStrategy: { rollingUpdate: { maxSurge } },
+});
 
 for (const [what, kind, spec, others, proxySeconds, expected] of [
   ['a parallel StatefulSet', 'StatefulSet', parallel, 1, 990, 'later'],
   ['a DaemonSet', 'DaemonSet', { minReadySeconds: 120 }, 1, 990, 'later'],
   ['a DaemonSet with 20 pods', 'DaemonSet', { minReadySeconds: 120 }, 18, 990, 'now'],
+  ['a DaemonSet with maxSurge', 'DaemonSet', surging(1), 1, 990, 'now'],
+  ['a DaemonSet with a maxSurge of 0', 'DaemonSet', surging('0%'), 1, 990, 'later'],
   ['an ordered StatefulSet', 'StatefulSet', { minReadySeconds: 120 }, 1, 990, 'now'],
   ['OnDelete', 'StatefulSet', { ...parallel, updateStrategy: { type: 'OnDelete' } }, 1, 990, 'now'],
   ['a pod whose proxy started long ago', 'StatefulSet', parallel, 1, 0, 'now'],
@@ -92,6 +98,16 @@ for (const [what, kind, spec, others, proxySeconds, expected] of [
     nowMs += 112_000;
     assert.equal((await gate.enter(own)).kind, 'now');
   });
+
+test('pods that are not ready do not raise the number of pods that may be unavailable', async () => {
+  const own = member('DaemonSet', 'db-0', 0);
+  const lost = Array.from({ length: 18 }, (_, i) => ({ ...member('DaemonSet', `lost-${i}`, 0), status: {} }));
+  const cluster = clusterWith({
+    'sets?': [{ spec: parallel }],
+    '/pods': [own, member('DaemonSet', 'db-1', 990), ...lost],
+  });
+  assert.equal((await new RestartGate(cluster, 'shop', () => 1_000_000).enter(own)).kind, 'later');
+});
 
 test('a pod does not move shortly before its own deadline or that of its Job', async () => {
   const ofJob = member('Job', 'db-a', 0);

@@ -131,3 +131,20 @@ test('new pods do not follow a hold if a Service selects them by their revision'
   const problems = await readHoldProblems(cluster, { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' });
   assert.match(problems.find(({ code }) => code === 'hold-ignored')?.message ?? '', /shop\/Service\/web/);
 });
+
+test('a hold warns once of a DaemonSet whose next deploy can replace all pods', async () => {
+  const pod = injectedPod('b-2');
+  const ownerReferences = [{ kind: 'DaemonSet', name: 'logs', controller: true }];
+  const daemon = { ...pod, metadata: { ...pod.metadata, ownerReferences } };
+  const own = { 'shop/pods': [daemon, daemon], 'daemonsets?fieldSelector': [{ spec: { minReadySeconds: 60 } }] };
+  const answer: Cluster['send'] = ({ path }) => {
+    const [, items = []] = Object.entries(own).find(([key]) => path.includes(key)) ?? [];
+    return Promise.resolve({ status: 200, body: { items } });
+  };
+  const held = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
+  const problems = await readHoldProblems({ send: answer } as Cluster, held);
+  assert.deepEqual(
+    problems.map(({ code, path }) => [code, path]),
+    [['deploy-too-soon', 'shop/DaemonSet/logs']],
+  );
+});

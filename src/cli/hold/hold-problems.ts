@@ -1,8 +1,9 @@
 // What a hold does not do for the running pods of its namespace: objects that lose them, and workloads whose new pods do not follow it.
 import { lostObjects } from '../../apps/mover/lost-objects.ts';
+import { readDeployRisks } from '../../apps/mover/move-warnings.ts';
 import type { Hold } from '../../core/rollout/hold/index.ts';
 import { gatewayOutage, isWatchedKind } from '../../core/rollout/reach/index.ts';
-import { type Pod } from '../../core/sidecar/handover/index.ts';
+import { isPodReady, type Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { asObject, valueAt } from '../../core/std/json.ts';
 import { listNames } from '../../core/std/list-names.ts';
@@ -46,7 +47,9 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
     ...(await readGatewayProblems(cluster, gateways, hold)),
   ];
   const lost = await readLostObjects(cluster, pods, hold);
-  return [...lost, ...serviceProblems(lost, hold), ...ignoring];
+  const oneOfEach = new Map(pods.filter(isPodReady).map((pod) => [controllerKey(pod.metadata), pod]));
+  const deploys = await inBatches([...oneOfEach.values()], (pod) => readDeployRisks(cluster, namespace, pod));
+  return [...lost, ...serviceProblems(lost, hold), ...ignoring, ...deploys.flat()];
 }
 
 /** Krispr keeps the label of pods that a Service selects by it. */

@@ -50,7 +50,7 @@ export {
   recoveringMetadata,
   unchangedProxy,
 } from './metadata.ts';
-export { availabilityWait } from './min-ready.ts';
+export { availabilityWait, deployRisks } from './min-ready.ts';
 export { nextStep } from './next-step.ts';
 export { keepsOldTemplate, needsRollOutCheck, rollOutObstacle } from './outdated-template.ts';
 export { type Collectors, listenersQuery, readCollectors, withoutCollectors } from './own-streams.ts';

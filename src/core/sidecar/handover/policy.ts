@@ -39,7 +39,7 @@ export const usualPolicy: HandoverPolicy = {
   connectionsMs: 600_000,
 };
 
-/** With the usual policy, a move ends within this time. It can wait twice for long connections. */
+/** With the usual policy, a move ends within this time, unless it waits for other pods. It can wait twice for long connections. */
 export const longestMoveMs = 30 * 60_000;
 
 /** A move waits at most this long for the end of a proxy, so that one pod cannot delay the others of its node for hours. */
