@@ -136,6 +136,19 @@ for (const [kind, prefix] of Object.entries({ 'a web server': `${origin}/web`, '
         await run(`publish ${archive}`);
         assert.equal(await run('verify'), installed);
       });
+
+    for (const file of ['linux-x64.tar.zst', '/timestamp.json'])
+      test(`publish fails if the server accepts ${file} and does not store it`, async () => {
+        once(new RegExp(`PUT .*${file}`), answerWith(200));
+        assert.match(await run(`publish ${archive}`, 69), new RegExp(`has accepted \\S*${file}, but`));
+        await run(`publish ${archive}`);
+        assert.equal(await run('verify'), installed);
+      });
+
+    test('publish ends if the server answers with a page for each missing file', async () => {
+      intercept = ({ url = '' }, response) => !/\/(?:1\.\w+|timestamp)\.json/.test(url) && response.end('<html>');
+      assert.match(await run('publish', 2), /HTTP 200 for a file that does not exist/);
+    });
   });
 
   describe(`init on ${kind}`, () => {

@@ -1,7 +1,8 @@
 // Reads and creates the files in the folder `metadata` of a store, without verifying them. A name is like `2.snapshot`.
+import { randomUUID } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { metadataFolder } from '../../../adapters/artifacts/index.ts';
-import { TransientError } from '../../../core/std/errors.ts';
+import { TransientError, UsageError } from '../../../core/std/errors.ts';
 import type { Store } from './store.ts';
 
 export function pathOf(name: string): string {
@@ -16,17 +17,27 @@ export async function readText(store: Store, name: string): Promise<string | und
 /** Starts from 0 after a huge version, which a thief of the online key can sign: 2 ** 53 + 1 is not a number of JavaScript. Machines accept a small one after `rotate online`. */
 export async function newestFrom(store: Store, first: number, role: string): Promise<number> {
   let version = first < 2 ** 40 ? first : 0;
-  while ((await readText(store, `${version + 1}.${role}`)) !== undefined) version++;
+  for (const start = version; (await readText(store, `${version + 1}.${role}`)) !== undefined; version++)
+    if (version === start) await requireNotFound(store);
   return version;
+}
+
+const impostorHint = 'check that no login page or cache answers in the place of the store';
+
+/** With a server that answers each request, the search for the newest version would never end. */
+async function requireNotFound(store: Store): Promise<void> {
+  if ((await readText(store, randomUUID())) === undefined) return;
+  throw new UsageError(`${store.name} answers with HTTP 200 for a file that does not exist`, { hint: impostorHint });
 }
 
 /** Reads the file back, because a proxy can answer with 200 and a login page. @throws TransientError */
 export async function createFile(store: Store, name: string, content: { readonly text: string }): Promise<void> {
   if (!(await store.create(pathOf(name), content))) throw conflict(store, name);
-  if ((await readText(store, name)) === content.text) return;
-  throw new TransientError(`${store.name} has accepted ${pathOf(name)}, but does not return it`, {
-    hint: 'check that no login page or cache answers in the place of the store',
-  });
+  if ((await readText(store, name)) !== content.text) throw notStored(store, pathOf(name));
+}
+
+export function notStored(store: Store, path: string): TransientError {
+  return new TransientError(`${store.name} has accepted ${path}, but does not return it`, { hint: impostorHint });
 }
 
 export function conflict(store: Store, name: string): TransientError {

@@ -11,6 +11,7 @@ import type { Io } from '../../shared/io.ts';
 import { writeLine } from '../../shared/print.ts';
 import { readLocal } from '../read-local.ts';
 import { canSignFor } from './keys.ts';
+import { notStored } from './metadata-files.ts';
 import { isSignedFor, type Repository, readRepository, type StoreFlags } from './read.ts';
 import type { Store } from './store.ts';
 import { commonFields, writeSnapshot, writeTargets } from './write.ts';
@@ -44,18 +45,25 @@ interface LocalArtifact {
   readonly target: TargetFile;
 }
 
-function upload(store: Store, { file, target }: LocalArtifact, io: Io): Promise<void> {
-  return store.put(targetFile(target.path, sha256Of(target)), { file: resolve(io.cwd, file) });
+async function upload(store: Store, { file, target }: LocalArtifact, io: Io): Promise<void> {
+  const path = targetFile(target.path, sha256Of(target));
+  await store.put(path, { file: resolve(io.cwd, file) });
+  if ((await readDamage(store, target)) !== undefined) throw notStored(store, path);
 }
 
 /** Reads the archive first, because a store may forbid replacing files. */
 async function repair(store: Store, artifact: LocalArtifact, io: Io): Promise<void> {
   const { target } = artifact;
-  const stored = await store.get(targetFile(target.path, sha256Of(target)));
-  if (stored !== undefined && (await hashBytes(stored.bytes)) === sha256Of(target)) return;
+  const damage = await readDamage(store, target);
+  if (damage === undefined) return;
   await upload(store, artifact, io);
-  const damage = stored === undefined ? 'missing' : 'damaged';
   writeLine(io.stderr, `uploaded ${target.path} again, because it was ${damage} in ${store.name}`);
+}
+
+async function readDamage(store: Store, target: TargetFile): Promise<'missing' | 'damaged' | undefined> {
+  const stored = await store.get(targetFile(target.path, sha256Of(target)));
+  if (stored === undefined) return 'missing';
+  return (await hashBytes(stored.bytes)) === sha256Of(target) ? undefined : 'damaged';
 }
 
 async function hashBytes(bytes: AsyncIterable<Uint8Array>): Promise<string> {

@@ -2,7 +2,7 @@
 // timestamp.json comes last: until then, machines see the state before.
 import { Metadata, MetaFile, type Root, Snapshot, type TargetFile, Targets, Timestamp } from '@tufjs/models';
 import { type Keys, signFor } from './keys.ts';
-import { conflict, createFile, newestFrom, pathOf, readText } from './metadata-files.ts';
+import { conflict, createFile, newestFrom, notStored, pathOf, readText } from './metadata-files.ts';
 import type { Store } from './store.ts';
 
 export interface Signing {
@@ -60,8 +60,10 @@ export async function writeSnapshot({ store, keys, root, versions }: Signing, no
  */
 async function putTimestamp(store: Store, version: number, text: string): Promise<void> {
   await store.put(pathOf('timestamp'), { text });
+  const isStored = (await readText(store, 'timestamp')) === text;
   const newest = await newestFrom(store, version, 'snapshot');
-  if (newest <= version) return;
+  if (newest <= version && isStored) return;
+  if (newest <= version) throw notStored(store, pathOf('timestamp'));
   const copy = await readText(store, `${newest}.timestamp`);
   if (copy !== undefined) await putTimestamp(store, newest, copy);
   throw conflict(store, `${newest}.snapshot`);
