@@ -1,6 +1,7 @@
 // Observes a pod that moves, and performs the next step of its handover.
 import {
   type HandoverPolicy,
+  hasApplicationSucceeded,
   isOver,
   isProxyLeftOver,
   nextStep,
@@ -60,7 +61,11 @@ export class Handover {
       gate.disown(this.#move.name);
       return { kind: 'taken-over' };
     }
-    if (!(await this.#claim.take(pod))) return await this.#decide(pod, onStep);
+    if (!(await this.#claim.take(pod))) {
+      const outcome = await this.#decide(pod, onStep);
+      // The kubelet ends the proxies of a Job that has succeeded, which looks like their failure.
+      return outcome && 'because' in outcome && hasApplicationSucceeded(pod) ? { kind: 'gone' } : outcome;
+    }
     if (recordOf(pod)?.call === undefined) return undefined;
     // The last request of the earlier call may be on its way.
     await pause(this.#context);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { stepKey } from '../../core/sidecar/handover/index.ts';
+import { type Pod, stepKey } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp, PodRequest } from '../../ports/pod-http.ts';
@@ -180,6 +180,22 @@ for (const [what, faults, expected] of [
     const pod: SimulatedPod = new SimulatedPod({ ...faults, isCut });
     assert.deepEqual([(await movePod(pod.context(), pod.move, () => {})).kind, pod.open], expected);
   });
+
+test('the proxy of a Job that has succeeded is not reported as failed', async () => {
+  const isCut = (port: number, nowMs: number): boolean => port === 15000 && nowMs > 15_000;
+  const pod = new SimulatedPod({ active: 1, isCut });
+  const context = pod.context();
+  const send: typeof context.cluster.send = async (request) => {
+    const answer = await context.cluster.send(request);
+    const { spec, status } = answer.body as Partial<Pod>;
+    if (spec === undefined || context.nowMs() < 15_000) return answer;
+    const containerStatuses = [{ name: 'app', state: { terminated: { exitCode: 0 } } }];
+    const ended = { ...status, containerStatuses, initContainerStatuses: status?.containerStatuses };
+    return { ...answer, body: { ...(answer.body as Pod), spec: { ...spec, restartPolicy: 'Never' }, status: ended } };
+  };
+  const outcome = await movePod({ ...context, cluster: { ...context.cluster, send } }, pod.move, () => {});
+  assert.deepEqual(outcome, { kind: 'gone' });
+});
 
 test('the bridge keeps serving if no proxy of the pod can be reached', async () => {
   const pod = new SimulatedPod({ active: 1, isCut: (_, nowMs) => nowMs > 15_000 });

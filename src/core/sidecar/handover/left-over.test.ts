@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isProxyLeftOver } from './left-over.ts';
+import { hasApplicationSucceeded, isProxyLeftOver } from './left-over.ts';
 
 const [running, ended] = [{ running: {} }, { terminated: { exitCode: 0 } }];
 
@@ -16,4 +16,17 @@ for (const [what, restartPolicy, application, expected] of [
     ];
     const pod = { metadata: { name: 'job' }, spec: { containers: [], restartPolicy }, status: { containerStatuses } };
     assert.equal(isProxyLeftOver(pod), expected);
+  });
+
+for (const [what, restartPolicy, states, expected] of [
+  ['have all ended with 0', 'Never', [ended, ended], true],
+  ['include one that runs', 'Never', [ended, running], false],
+  ['include one that has failed', 'Never', [ended, { terminated: { exitCode: 1 } }], false],
+  ['will start again', 'Always', [ended], false],
+  ['have no status yet', 'Never', [], false],
+] as const)
+  test(`an application whose containers ${what} has succeeded: ${expected}`, () => {
+    const containerStatuses = states.map((state) => ({ name: 'app', state }));
+    const pod = { metadata: { name: 'job' }, spec: { containers: [], restartPolicy }, status: { containerStatuses } };
+    assert.equal(hasApplicationSucceeded(pod), expected);
   });

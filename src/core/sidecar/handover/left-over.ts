@@ -1,4 +1,4 @@
-// Recognizes a Job whose application has ended without its proxy.
+// Recognizes a Job whose application has ended before its proxies.
 import { type Pod, proxyName } from './pod.ts';
 
 /** Whether a classic proxy is the last container that runs, and no other one will start again. */
@@ -6,4 +6,12 @@ export function isProxyLeftOver({ spec, status }: Pod): boolean {
   const all = status?.containerStatuses ?? [];
   const running = all.filter(({ state }) => state?.terminated === undefined);
   return spec.restartPolicy === 'Never' && all.length > 1 && running.length === 1 && running[0]?.name === proxyName;
+}
+
+/** The kubelet then ends a native sidecar, but the pod is running until its bridge has drained. */
+export function hasApplicationSucceeded({ spec, status }: Pod): boolean {
+  const all = status?.containerStatuses ?? [];
+  return (
+    spec.restartPolicy === 'Never' && all.length > 0 && all.every(({ state }) => state?.terminated?.exitCode === 0)
+  );
 }
