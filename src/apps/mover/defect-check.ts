@@ -35,8 +35,7 @@ export class DefectCheck {
     const needsTunnel = !own.isNew && !own.isReady && old === undefined && labels[tunnelKey] === 'http';
     if (needsTunnel && bridge.isNew && serves(bridge) && !this.#found.has(bridge.name))
       this.#found.set(bridge.name, await findMissingTunnel(readAdminOf(this.#ports, bridge.name)));
-    const defect = await this.#find(bridge, old);
-    return defect === undefined ? bridge : { ...bridge, isReady: false, isServing: true, hasRejected: true, defect };
+    return withDefect(bridge, await this.#find(bridge, old));
   }
 
   /** After its restart, the pod's own proxy downloads its configuration and its Wasm modules again. It is not compared with a bridge of another revision. */
@@ -74,6 +73,11 @@ export class DefectCheck {
     // The restarted proxy has the configuration of the bridge, which was checked.
     return name === proxyName ? undefined : `the new proxy could not be compared with the old one: ${error.message}`;
   }
+}
+
+/** A bridge with a defect is not used, but it has connections until it is closed. */
+export function withDefect(bridge: ProxyFacts, defect: string | undefined): ProxyFacts {
+  return defect === undefined ? bridge : { ...bridge, isReady: false, isServing: true, hasRejected: true, defect };
 }
 
 /** Without these answers of the old proxy, a comparison can find a defect that the new one does not have. */

@@ -6,6 +6,7 @@ import {
   type Pod,
   passingFailure,
 } from '../../core/sidecar/handover/index.ts';
+import { AgentCheck } from './agent-check.ts';
 import { DefectCheck } from './defect-check.ts';
 import type { MoveContext, PodMove } from './move-context.ts';
 import { Observer, type PodPorts } from './observe.ts';
@@ -20,6 +21,7 @@ interface Call {
 export class PodWatch {
   readonly #observer: Observer;
   readonly #readiness: Readiness;
+  readonly #agents: AgentCheck;
   readonly #defects: DefectCheck;
   /** The first reason why the new proxy has failed. Later observations no longer show it. */
   #failed: string | undefined;
@@ -27,6 +29,7 @@ export class PodWatch {
   constructor(ports: PodPorts, context: MoveContext, move: PodMove) {
     this.#observer = new Observer(ports, move.destination, context.nowMs);
     this.#readiness = new Readiness(context, move);
+    this.#agents = new AgentCheck(ports);
     this.#defects = new DefectCheck(ports, move);
   }
 
@@ -34,8 +37,9 @@ export class PodWatch {
     const { own, bridges: all } = await this.#observer.observe(pod);
     // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
     const effective = all.filter(({ name, problem }) => problem === undefined || name === call.started);
+    const answering = await Promise.all(effective.map((each) => this.#agents.check(pod, each, own)));
     const bridges = await Promise.all(
-      effective.map((each) => this.#defects.check(each, own, effective, pod.metadata.labels)),
+      answering.map((each) => this.#defects.check(each, own, answering, pod.metadata.labels)),
     );
     const seen = {
       own: await this.#defects.checkOwn(own, bridges),

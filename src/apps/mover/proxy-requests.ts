@@ -1,5 +1,6 @@
 // Closes and ends the proxies of a pod: its own one, which then starts again, and bridges.
 import {
+  type BridgePorts,
   bridgePorts,
   envoyQuery,
   hasKubeletSeen,
@@ -85,15 +86,16 @@ export async function endProxy(
   mayRepeat = false,
 ): Promise<void> {
   const bridge = pod.spec.ephemeralContainers?.find((each) => each.name === name);
-  if (bridge !== undefined) return await endBridge(client, bridgePorts(bridge).status);
+  if (bridge !== undefined) return await endBridge(client, bridgePorts(bridge));
   const willRestart = restartsAlways(pod) || (isRestartPending(pod) && hasKubeletSeen(pod) === true);
   if (willRestart) await sendIfClosed(client, '/quitquitquit', mayRepeat);
 }
 
 /** Without the first request, some agents would stay for the bridge's whole drain. */
-async function endBridge(client: Pick<PodClient, 'request'>, port: number): Promise<void> {
-  await client.request('POST', port, '/drain').catch(() => undefined);
-  await client.request('POST', port, '/quitquitquit');
+async function endBridge(client: Pick<PodClient, 'request'>, { status, admin }: BridgePorts): Promise<void> {
+  await client.request('POST', status, '/drain').catch(() => undefined);
+  // An agent without its status port ends with its Envoy.
+  await client.request('POST', status, '/quitquitquit').catch(() => client.request('POST', admin, '/quitquitquit'));
 }
 
 /** In pods of Jobs, the kubelet does not restart a classic sidecar that has ended. It does if the image is written in another way. */

@@ -183,11 +183,13 @@ export class SimulatedPod {
   readonly #http: PodHttp = ({ port, path }) => {
     if (this.#faults.isCut?.(port, this.#nowMs) === true) throw new TransientError('connection reset');
     if (path === '/quitquitquit') {
-      const bridge = this.#object.spec.ephemeralContainers?.findLast((each) => bridgePorts(each).status === port);
+      const bridge = this.#object.spec.ephemeralContainers?.findLast((each) =>
+        Object.values(bridgePorts(each)).includes(port),
+      );
       if (bridge === undefined) this.#restartOwn();
       else this.#end(bridge.name, 0);
     }
-    if (path === '/quitquitquit' || path === '/drain') return Promise.resolve({ status: 200, body: '' });
+    if (['/quitquitquit', '/drain', '/healthz/ready'].includes(path)) return Promise.resolve({ status: 200, body: '' });
     const envoy = this.#envoys.get(port);
     if (envoy === undefined) throw new TransientError('connection refused');
     if (path === '/drain_listeners') envoy.isOpen = false;

@@ -1,7 +1,7 @@
 // Public API of handover: how a running pod changes its proxy without a restart.
 export { type MoverPolicyOptions, moverPolicy } from './admission-policy.ts';
 export { bridgeFor, startKey, startVariable } from './bridge.ts';
-export { bridgePorts } from './bridge-ports.ts';
+export { type BridgePorts, bridgePorts } from './bridge-ports.ts';
 export { backupRisks, bridgeRisks, stayingBridge } from './bridge-risks.ts';
 export {
   type Buffers,
