@@ -18,7 +18,7 @@ test('a request to a pod ends in time if the API server does not open the connec
   const { port } = server.address() as AddressInfo;
   config.loadFromClusterAndUser({ name: 'c', server: `http://127.0.0.1:${port}`, skipTLSVerify: true }, { name: 'u' });
   await assert.rejects(podHttp(config, 50)(request), (error) => {
-    assert.ok(error instanceof TransientError);
+    assert.ok(error instanceof TransientError && error.hasTimedOut);
     assert.match(error.message, /^shop\/web-1:15000\/stats: the API server did not open the connection in time$/);
     return true;
   });

@@ -31,9 +31,13 @@ export function podHttp(config: KubeConfig, timeoutMs = 10_000): PodHttp {
         socket.close();
       }
     } catch (cause) {
-      throw new TransientError(`${namespace}/${pod}:${port}${request.path}: ${reasonOf(cause)}`, { cause });
+      throw failureOf(request, cause, signal.aborted);
     }
   };
+}
+
+function failureOf({ namespace, pod, port, path }: PodRequest, cause: unknown, hasTimedOut: boolean): TransientError {
+  return new TransientError(`${namespace}/${pod}:${port}${path}: ${reasonOf(cause)}`, { cause, hasTimedOut });
 }
 
 async function failureIn(problems: Readable): Promise<never> {

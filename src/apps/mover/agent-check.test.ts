@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Pod } from '../../core/sidecar/handover/index.ts';
+import type { Pod, Step } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { movePod } from './move-pod.ts';
 import { SimulatedPod } from './testing/simulated-pod.ts';
 
-/** The status of the answer of the bridge's agent at a time. Undefined: it does not answer. */
+/** The status of the answer of the bridge's agent at a time. Undefined: it refuses the connection. */
 type Agent = (nowMs: number) => number | undefined;
 
 /** The kubelet reports the first container of the pod's own proxy as not ready from `unreadyAtMs` on. */
-async function moveWith(pod: SimulatedPod, agent: Agent, unreadyAtMs = Number.POSITIVE_INFINITY) {
+async function moveWith(pod: SimulatedPod, agent: Agent, { isRescue = false, unreadyAtMs = Number.POSITIVE_INFINITY }) {
   const context = pod.context();
   const podHttp: PodHttp = async (request) => {
     const status = [15000, 15020, 15200].includes(request.port) ? 200 : agent(context.nowMs());
@@ -24,34 +24,41 @@ async function moveWith(pod: SimulatedPod, agent: Agent, unreadyAtMs = Number.PO
     if (own !== undefined && pod.starts === 1 && context.nowMs() >= unreadyAtMs) Object.assign(own, { ready: false });
     return answer;
   };
-  let recoveredMs: number | undefined;
-  const outcome = await movePod(
-    { ...context, podHttp, cluster: { ...context.cluster, send } },
-    pod.move,
-    ({ kind }) => {
-      if (kind === 'recover') recoveredMs ??= context.nowMs();
-    },
-  );
-  return { text: `${outcome.kind}: ${'because' in outcome ? outcome.because : ''}`, recoveredMs };
+  const timesMs = new Map<Step['kind'], number>();
+  const onStep = ({ kind }: Step): void => void timesMs.set(kind, context.nowMs());
+  const cluster = { ...context.cluster, send };
+  const outcome = await movePod({ ...context, podHttp, cluster }, { ...pod.move, isRescue }, onStep);
+  return { text: `${outcome.kind}: ${'because' in outcome ? outcome.because : ''}`, timesMs };
 }
 
-const cases: readonly (readonly [string, Agent, RegExp, number])[] = [
-  ['has no status port', () => undefined, /^failed: .*does not answer on port 15\d+/, 1],
-  ['never gets ready', () => 503, /^failed: .*is not ready/, 1],
-  ['gets ready some seconds after its Envoy', (nowMs) => (nowMs < 9000 ? 503 : 200), /^done/, 2],
-  ['stops answering while the probes pass', (nowMs) => (nowMs < 9000 ? 200 : undefined), /^done/, 2],
+const answersUntil =
+  (endMs: number): Agent =>
+  (nowMs) =>
+    nowMs < endMs ? 200 : undefined;
+
+const cases: readonly (readonly [string, string, Agent, RegExp, number])[] = [
+  ['upgrade', 'has no status port', answersUntil(0), /^failed: .*does not answer on port 15\d+/, 1],
+  ['upgrade', 'stops answering before the old proxy closes', answersUntil(8000), /^failed: .*does not answer/, 1],
+  ['upgrade', 'stops answering while the probes pass', answersUntil(16_000), /^done/, 2],
+  ['upgrade', 'never gets ready', () => 503, /^failed: .*agent .* is not ready/, 1],
+  ['upgrade', 'gets ready long after its Envoy', (nowMs) => (nowMs < 25_000 ? 503 : 200), /^done/, 2],
+  ['rescue', 'has no status port', answersUntil(0), /^done/, 2],
 ];
 
-for (const [what, agent, expected, starts] of cases)
-  test(`the move of a pod whose bridge has an agent that ${what}`, async () => {
+for (const [move, what, agent, expected, starts] of cases)
+  test(`the ${move} of a pod whose bridge has an agent that ${what}`, async () => {
     const pod = new SimulatedPod();
-    assert.match((await moveWith(pod, agent)).text, expected);
+    assert.match((await moveWith(pod, agent, { isRescue: move === 'rescue' })).text, expected);
     assert.deepEqual([pod.starts, pod.open], [starts, [15000]]);
   });
 
-test('a closed proxy restarts without waiting for its connections if the agent of the bridge fails the probes', async () => {
-  const pod = new SimulatedPod({ active: 1 });
-  const { text, recoveredMs } = await moveWith(pod, (nowMs) => (nowMs < 30_000 ? 200 : undefined), 60_000);
-  assert.match(text, /^failed: .*does not answer on port/);
-  assert.deepEqual([recoveredMs, pod.open], [61_000, [15000]]);
-});
+for (const [isRescue, step, expected] of [
+  [false, 'recover', /^failed: .*does not answer on port/],
+  [true, 'restart', /^done/],
+] as const)
+  test(`the step ${step} does not wait for connections if the agent of the bridge fails the probes`, async () => {
+    const pod = new SimulatedPod({ active: 1 });
+    const { text, timesMs } = await moveWith(pod, answersUntil(30_000), { isRescue, unreadyAtMs: 60_000 });
+    assert.match(text, expected);
+    assert.deepEqual([timesMs.get(step), pod.open], [61_000, [15000]]);
+  });

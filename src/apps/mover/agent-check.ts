@@ -1,52 +1,75 @@
 // Checks that the agent of a bridge answers. Once the pod's own proxy is closed, the kubelet's probes of it go to that agent.
 // Istio's agent keeps running if another socket has its status port, and its Envoy gets ready.
-import { bridgePorts, type Pod, type ProxyFacts, usualPolicy } from '../../core/sidecar/handover/index.ts';
-import { isUnanswered, TransientError } from '../../core/std/errors.ts';
+import { bridgePorts, type HandoverFacts, type Pod, type ProxyFacts } from '../../core/sidecar/handover/index.ts';
+import { TransientError } from '../../core/std/errors.ts';
 import { withDefect } from './defect-check.ts';
+import type { PodMove } from './move-context.ts';
 import type { PodPorts } from './observe.ts';
 import { mostAttempts } from './pod-client.ts';
 
+type Proxies = Pick<HandoverFacts, 'own' | 'bridges'>;
+
+/** An agent can get ready later than its Envoy, for example while it waits for the names of DNS. */
+const longestLagMs = 30_000;
+
 export class AgentCheck {
   readonly #ports: PodPorts;
-  /** The failed requests since the last answer, by the name of the bridge. */
+  readonly #isRescue: boolean;
+  /** The requests that have failed in a row, by the name of the bridge. */
   readonly #failures = new Map<string, number>();
   readonly #defects = new Map<string, string>();
 
-  constructor(ports: PodPorts) {
+  constructor(ports: PodPorts, { isRescue = false }: PodMove) {
     this.#ports = ports;
+    this.#isRescue = isRescue;
   }
 
-  /** @throws TransientError if the request has to be repeated */
-  async check(pod: Pod, bridge: ProxyFacts, own: ProxyFacts): Promise<ProxyFacts> {
-    const container = pod.spec.ephemeralContainers?.find(({ name }) => name === bridge.name);
-    if (container !== undefined && this.#mustAsk(bridge, own)) await this.#ask(bridge, bridgePorts(container).status);
-    return withDefect(bridge, this.#defects.get(bridge.name));
+  /**
+   * An upgrade does not use a bridge whose agent fails. A rescue does, but stops waiting for connections when the pod becomes unready.
+   * @throws TransientError if the request has to be repeated
+   */
+  async check(pod: Pod, { own, bridges }: Proxies): Promise<Proxies> {
+    const checked = await Promise.all(bridges.map((each) => this.#checkBridge(pod, each, own)));
+    if (!this.#isRescue) return { own, bridges: checked };
+    const hasFailed = checked.some((each, index) => each !== bridges[index]);
+    return { own: hasFailed && areProbesFailing(own) ? { ...own, isServing: false } : own, bridges };
   }
 
-  /** It asks until the first answer, and again while the kubelet's probes of the closed proxy fail. An open proxy that is not ready restarts anyway. */
-  #mustAsk({ name, isNew, isOpen, isReady, silentMs }: ProxyFacts, own: ProxyFacts): boolean {
-    if (!isNew || !isOpen || !isReady || silentMs !== undefined || this.#defects.has(name)) return false;
-    if (own.isNew || own.isPending === true) return false;
-    return own.isReady ? this.#failures.get(name) !== 0 : !own.isOpen;
+  /** Returns the same object if the agent is ready or was not asked. */
+  async #checkBridge(pod: Pod, bridge: ProxyFacts, own: ProxyFacts): Promise<ProxyFacts> {
+    const { name } = bridge;
+    const { status: port } = bridgePorts(pod.spec.ephemeralContainers?.find((each) => each.name === name) ?? { name });
+    if (this.#defects.has(name) || !this.#mustAsk(bridge, own)) return withDefect(bridge, this.#defects.get(name));
+    const error = await this.#ports('GET', port, '/healthz/ready').then(() => undefined, onlyTransient);
+    const failures = error === undefined ? 0 : (this.#failures.get(name) ?? 0) + 1;
+    this.#failures.set(name, failures);
+    if (error === undefined) return bridge;
+    const hasAnswered = error.httpStatus !== undefined;
+    if (hasAnswered && bridge.readyMs < longestLagMs) return { ...bridge, isReady: false, isServing: true };
+    if (failures < mostAttempts) throw error;
+    this.#defects.set(name, hasAnswered ? notReady(name) : unanswered(port));
+    return withDefect(bridge, this.#defects.get(name));
   }
 
-  async #ask({ name, readyMs }: ProxyFacts, port: number): Promise<void> {
-    try {
-      await this.#ports('GET', port, '/healthz/ready');
-      this.#failures.set(name, 0);
-    } catch (error) {
-      if (!(error instanceof TransientError)) throw error;
-      const failures = (this.#failures.get(name) ?? 0) + 1;
-      this.#failures.set(name, failures);
-      // An agent can get ready a moment after its Envoy.
-      if (failures < mostAttempts || (!isUnanswered(error) && readyMs < usualPolicy.proofMs)) throw error;
-      this.#defects.set(name, defectOf(error, name, port));
-    }
+  #mustAsk({ isNew, isOpen, isReady, silentMs }: ProxyFacts, own: ProxyFacts): boolean {
+    if (!isNew || !isOpen || !isReady || silentMs !== undefined || own.isNew || own.isPending === true) return false;
+    return areProbesFailing(own) || (own.isOpen && own.isReady && !this.#isRescue);
   }
 }
 
-function defectOf(error: TransientError, container: string, port: number): string {
-  return error.httpStatus === undefined
-    ? `the agent of the new proxy does not answer on port ${port}. An outgoing connection can take that port if net.ipv4.ip_local_port_range includes it; then try again`
-    : `the agent of the new proxy is not ready; the log of the container ${container} says why`;
+function areProbesFailing(own: ProxyFacts): boolean {
+  return !own.isOpen && !own.isReady;
+}
+
+function onlyTransient(error: unknown): TransientError {
+  if (error instanceof TransientError) return error;
+  throw error;
+}
+
+function notReady(container: string): string {
+  return `the agent of the new proxy is not ready; the log of the container ${container} says why`;
+}
+
+function unanswered(port: number): string {
+  return `the agent of the new proxy does not answer on port ${port}. It hangs, or another socket has that port. If the next move fails too, replace the pod`;
 }

@@ -29,15 +29,15 @@ export class PodWatch {
   constructor(ports: PodPorts, context: MoveContext, move: PodMove) {
     this.#observer = new Observer(ports, move.destination, context.nowMs);
     this.#readiness = new Readiness(context, move);
-    this.#agents = new AgentCheck(ports);
+    this.#agents = new AgentCheck(ports, move);
     this.#defects = new DefectCheck(ports, move);
   }
 
   async observe(pod: Pod, call: Call): Promise<HandoverFacts> {
-    const { own, bridges: all } = await this.#observer.observe(pod);
+    const { own: observed, bridges: all } = await this.#observer.observe(pod);
     // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
     const effective = all.filter(({ name, problem }) => problem === undefined || name === call.started);
-    const answering = await Promise.all(effective.map((each) => this.#agents.check(pod, each, own)));
+    const { own, bridges: answering } = await this.#agents.check(pod, { own: observed, bridges: effective });
     const bridges = await Promise.all(
       answering.map((each) => this.#defects.check(each, own, answering, pod.metadata.labels)),
     );

@@ -108,3 +108,19 @@ for (const [observedGeneration, quits] of [
     await endProxy({ request }, pod, 'istio-proxy');
     assert.equal(paths.includes('/quitquitquit'), quits);
   });
+
+for (const [what, hasTimedOut, expected] of [
+  ['has no status port is ended through its Envoy', false, [15201, 15200]],
+  ['hangs keeps its Envoy', true, [15201]],
+] as const)
+  test(`a bridge whose agent ${what}`, async () => {
+    const ports: number[] = [];
+    const request = (_method: string, port: number, path: string) => {
+      if (path === '/quitquitquit') ports.push(port);
+      return port === 15200 ? Promise.resolve('') : Promise.reject(new TransientError('no answer', { hasTimedOut }));
+    };
+    const [pod, name] = [injectedPod('a'), 'fairway-proxy-1'];
+    const ending = endProxy({ request }, { ...pod, spec: { ...pod.spec, ephemeralContainers: [{ name }] } }, name);
+    await (hasTimedOut ? assert.rejects(ending, /no answer/) : ending);
+    assert.deepEqual(ports, expected);
+  });

@@ -94,8 +94,11 @@ export async function endProxy(
 /** Without the first request, some agents would stay for the bridge's whole drain. */
 async function endBridge(client: Pick<PodClient, 'request'>, { status, admin }: BridgePorts): Promise<void> {
   await client.request('POST', status, '/drain').catch(() => undefined);
-  // An agent without its status port ends with its Envoy.
-  await client.request('POST', status, '/quitquitquit').catch(() => client.request('POST', admin, '/quitquitquit'));
+  await client.request('POST', status, '/quitquitquit').catch(async (error: unknown) => {
+    // An agent without its status port ends with its Envoy. One that hangs would stay, and its bridge would look like a starting one.
+    if (!(error instanceof TransientError) || error.hasTimedOut) throw error;
+    await client.request('POST', admin, '/quitquitquit');
+  });
 }
 
 /** In pods of Jobs, the kubelet does not restart a classic sidecar that has ended. It does if the image is written in another way. */

@@ -75,10 +75,16 @@ export class TransientError extends FairwayError {
   readonly code = 'unavailable';
   /** Set if an API server or a pod has answered with an error. */
   readonly httpStatus: number | undefined;
+  /** True if a request to a pod has used up its time. */
+  readonly hasTimedOut: boolean;
 
-  constructor(message: string, details: Details & { readonly httpStatus?: number } = {}) {
+  constructor(
+    message: string,
+    details: Details & { readonly httpStatus?: number; readonly hasTimedOut?: boolean } = {},
+  ) {
     super(message, details);
     this.httpStatus = details.httpStatus;
+    this.hasTimedOut = details.hasTimedOut === true;
   }
 }
 

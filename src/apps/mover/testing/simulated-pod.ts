@@ -108,11 +108,10 @@ export class SimulatedPod {
       { type: 'Ready', status: isUnready ? 'False' : 'True' },
       { type: 'ContainersReady', status: 'True', observedGeneration: isUnseen ? 1 : 2 },
     ];
+    const { end } = this.#faults;
     const status = {
       ...this.#object.status,
-      ...(this.#faults.end !== undefined && this.#nowMs >= this.#faults.end.atMs
-        ? { phase: this.#faults.end.phase }
-        : {}),
+      ...(end !== undefined && this.#nowMs >= end.atMs && { phase: end.phase }),
       conditions,
       initContainerStatuses: [own],
       ephemeralContainerStatuses: bridges,
@@ -183,13 +182,12 @@ export class SimulatedPod {
   readonly #http: PodHttp = ({ port, path }) => {
     if (this.#faults.isCut?.(port, this.#nowMs) === true) throw new TransientError('connection reset');
     if (path === '/quitquitquit') {
-      const bridge = this.#object.spec.ephemeralContainers?.findLast((each) =>
-        Object.values(bridgePorts(each)).includes(port),
-      );
+      const hasPort = (each: Container): boolean => Object.values(bridgePorts(each)).includes(port);
+      const bridge = this.#object.spec.ephemeralContainers?.findLast(hasPort);
       if (bridge === undefined) this.#restartOwn();
       else this.#end(bridge.name, 0);
     }
-    if (['/quitquitquit', '/drain', '/healthz/ready'].includes(path)) return Promise.resolve({ status: 200, body: '' });
+    if (/^\/(?:quitquitquit|drain|healthz\/ready)$/.test(path)) return Promise.resolve({ status: 200, body: '' });
     const envoy = this.#envoys.get(port);
     if (envoy === undefined) throw new TransientError('connection refused');
     if (path === '/drain_listeners') envoy.isOpen = false;

@@ -20,6 +20,7 @@ for (const [what, restartPolicy, application, expected] of [
 
 for (const [what, restartPolicy, states, expected] of [
   ['have all ended with 0', 'Never', [ended, ended], true],
+  ['would restart only after a failure', 'OnFailure', [ended], true],
   ['include one that runs', 'Never', [ended, running], false],
   ['include one that has failed', 'Never', [ended, { terminated: { exitCode: 1 } }], false],
   ['will start again', 'Always', [ended], false],

@@ -8,10 +8,12 @@ export function isProxyLeftOver({ spec, status }: Pod): boolean {
   return spec.restartPolicy === 'Never' && all.length > 1 && running.length === 1 && running[0]?.name === proxyName;
 }
 
-/** The kubelet then ends a native sidecar, but the pod is running until its bridge has drained. */
+/** Whether the application has ended for good with exit code 0. The kubelet ends a native sidecar then, but the pod runs until its bridge has drained. */
 export function hasApplicationSucceeded({ spec, status }: Pod): boolean {
   const all = status?.containerStatuses ?? [];
   return (
-    spec.restartPolicy === 'Never' && all.length > 0 && all.every(({ state }) => state?.terminated?.exitCode === 0)
+    (spec.restartPolicy ?? 'Always') !== 'Always' &&
+    all.length > 0 &&
+    all.every(({ state }) => state?.terminated?.exitCode === 0)
   );
 }
