@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Pod, Step } from '../../core/sidecar/handover/index.ts';
+import { type Pod, type Step, usualPolicy } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
@@ -11,8 +11,12 @@ import { SimulatedPod } from './testing/simulated-pod.ts';
 type Agent = (nowMs: number) => number | undefined;
 
 /** The kubelet reports the first container of the pod's own proxy as not ready from `unreadyAtMs` on. */
-async function moveWith(pod: SimulatedPod, agent: Agent, { isRescue = false, unreadyAtMs = Number.POSITIVE_INFINITY }) {
-  const context = pod.context();
+async function moveWith(
+  pod: SimulatedPod,
+  agent: Agent,
+  { isRescue = false, unreadyAtMs = Number.POSITIVE_INFINITY },
+  context = pod.context(),
+) {
   const podHttp: PodHttp = async (request) => {
     const status = [15000, 15020, 15200].includes(request.port) ? 200 : agent(context.nowMs());
     if (status === undefined) throw new TransientError('connection refused');
@@ -61,4 +65,21 @@ for (const [isRescue, step, expected] of [
     const { text, timesMs } = await moveWith(pod, answersUntil(30_000), { isRescue, unreadyAtMs: 60_000 });
     assert.match(text, expected);
     assert.deepEqual([timesMs.get(step), pod.open], [61_000, [15000]]);
+  });
+
+test('a rescue waits for connections while the agent of its bridge starts', async () => {
+  const agent: Agent = (nowMs) => (nowMs < 9000 ? 503 : 200);
+  const { timesMs } = await moveWith(new SimulatedPod({ active: 1 }), agent, { isRescue: true, unreadyAtMs: 0 });
+  assert.ok((timesMs.get('restart') ?? 0) > usualPolicy.connectionsMs);
+});
+
+for (const [what, agent, expected] of [
+  ['answers', () => 200, /^stays/],
+  ['has no status port', answersUntil(0), /^done/],
+] as const)
+  test(`the rescue of a pod whose proxy should not restart, with an agent that ${what}`, async (t) => {
+    const pod = new SimulatedPod();
+    const context = pod.context();
+    t.mock.method(context.gate, 'enter', () => Promise.resolve({ kind: 'never', because: 'it captures DNS' }));
+    assert.match((await moveWith(pod, agent, { isRescue: true }, context)).text, expected);
   });

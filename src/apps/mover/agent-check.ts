@@ -9,7 +9,7 @@ import { mostAttempts } from './pod-client.ts';
 
 type Proxies = Pick<HandoverFacts, 'own' | 'bridges'>;
 
-/** An agent can get ready later than its Envoy, for example while it waits for the names of DNS. */
+/** An agent can get ready later than its Envoy, for example while it waits for its DNS table. */
 const longestLagMs = 30_000;
 
 export class AgentCheck {
@@ -24,18 +24,20 @@ export class AgentCheck {
     this.#isRescue = isRescue;
   }
 
+  get hasFailed(): boolean {
+    return this.#defects.size > 0;
+  }
+
   /**
-   * An upgrade does not use a bridge whose agent fails. A rescue does, but stops waiting for connections when the pod becomes unready.
+   * An upgrade does not use a bridge whose agent fails. A rescue does, and stops waiting for connections when the kubelet's probes fail too.
    * @throws TransientError if the request has to be repeated
    */
   async check(pod: Pod, { own, bridges }: Proxies): Promise<Proxies> {
     const checked = await Promise.all(bridges.map((each) => this.#checkBridge(pod, each, own)));
     if (!this.#isRescue) return { own, bridges: checked };
-    const hasFailed = checked.some((each, index) => each !== bridges[index]);
-    return { own: hasFailed && areProbesFailing(own) ? { ...own, isServing: false } : own, bridges };
+    return { own: this.hasFailed && areProbesFailing(own) ? { ...own, isServing: false } : own, bridges };
   }
 
-  /** Returns the same object if the agent is ready or was not asked. */
   async #checkBridge(pod: Pod, bridge: ProxyFacts, own: ProxyFacts): Promise<ProxyFacts> {
     const { name } = bridge;
     const { status: port } = bridgePorts(pod.spec.ephemeralContainers?.find((each) => each.name === name) ?? { name });
@@ -51,9 +53,10 @@ export class AgentCheck {
     return withDefect(bridge, this.#defects.get(name));
   }
 
-  #mustAsk({ isNew, isOpen, isReady, silentMs }: ProxyFacts, own: ProxyFacts): boolean {
+  #mustAsk({ name, isNew, isOpen, isReady, silentMs }: ProxyFacts, own: ProxyFacts): boolean {
     if (!isNew || !isOpen || !isReady || silentMs !== undefined || own.isNew || own.isPending === true) return false;
-    return areProbesFailing(own) || (own.isOpen && own.isReady && !this.#isRescue);
+    const hasBeenReady = this.#failures.get(name) === 0;
+    return own.isOpen || areProbesFailing(own) || !hasBeenReady;
   }
 }
 

@@ -22,6 +22,7 @@ import { PodChanges } from './pod-changes.ts';
 import { PodClient } from './pod-client.ts';
 import { PodWatch } from './pod-watch.ts';
 import { quit } from './proxy-requests.ts';
+import type { Permission } from './restart-gate.ts';
 
 const pollMs = 500;
 
@@ -146,7 +147,7 @@ export class Handover {
   async #perform(step: Step, pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
     if (step.kind === 'wait') return await pause(this.#context);
     if (step.kind === 'close' && step.proxy === proxyName) this.#context.proven.add(this.#move.destination);
-    const permission = step.kind === 'restart' ? await this.#context.gate.enter(pod, this.#move.isRescue) : undefined;
+    const permission = step.kind === 'restart' ? await this.#askGate(pod) : undefined;
     if (permission?.kind === 'never') return { kind: 'stays', because: permission.because };
     // In a rescue, the other pod often does not start because of the revision that the workload leaves.
     if (permission?.kind === 'blocked')
@@ -163,6 +164,12 @@ export class Handover {
     this.#failed = undefined;
     this.#began.set(stepKey(step), this.#context.nowMs());
     return undefined;
+  }
+
+  /** The pod must not stay on a bridge whose agent has failed. */
+  async #askGate(pod: Pod): Promise<Permission> {
+    const permission = await this.#context.gate.enter(pod, this.#move.isRescue);
+    return 'because' in permission && this.#watch.hasFailedAgent ? { kind: 'now' } : permission;
   }
 }
 

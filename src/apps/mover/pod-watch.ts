@@ -50,6 +50,11 @@ export class PodWatch {
     return { ...seen, failure: this.#failed ?? unexpectedEnd(pod, call) };
   }
 
+  /** A bridge with such an agent cannot keep the pod ready. */
+  get hasFailedAgent(): boolean {
+    return this.#agents.hasFailed;
+  }
+
   fail(because: string): void {
     this.#failed ??= because;
   }

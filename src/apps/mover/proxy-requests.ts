@@ -95,7 +95,7 @@ export async function endProxy(
 async function endBridge(client: Pick<PodClient, 'request'>, { status, admin }: BridgePorts): Promise<void> {
   await client.request('POST', status, '/drain').catch(() => undefined);
   await client.request('POST', status, '/quitquitquit').catch(async (error: unknown) => {
-    // An agent without its status port ends with its Envoy. One that hangs would stay, and its bridge would look like a starting one.
+    // An agent without its status port ends with its Envoy. If the agent hangs, its container would keep running, and later moves would wait for its start.
     if (!(error instanceof TransientError) || error.hasTimedOut) throw error;
     await client.request('POST', admin, '/quitquitquit');
   });
