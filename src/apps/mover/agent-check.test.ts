@@ -75,6 +75,7 @@ test('a rescue waits for connections while the agent of its bridge starts', asyn
 
 for (const [what, agent, expected] of [
   ['answers', () => 200, /^stays/],
+  ['is silent for some seconds', (nowMs: number) => (nowMs < 7000 ? undefined : 200), /^stays/],
   ['has no status port', answersUntil(0), /^done/],
 ] as const)
   test(`the rescue of a pod whose proxy should not restart, with an agent that ${what}`, async (t) => {
@@ -83,3 +84,11 @@ for (const [what, agent, expected] of [
     t.mock.method(context.gate, 'enter', () => Promise.resolve({ kind: 'never', because: 'it captures DNS' }));
     assert.match((await moveWith(pod, agent, { isRescue: true }, context)).text, expected);
   });
+
+test('a later call keeps a bridge whose agent passes the probes, although its own requests fail', async (t) => {
+  const pod = new SimulatedPod();
+  const context = pod.context();
+  t.mock.method(context.gate, 'enter', () => Promise.resolve({ kind: 'never', because: 'it captures DNS' }));
+  for (const agent of [() => 200, answersUntil(0)])
+    assert.match((await moveWith(pod, agent, {}, context)).text, /^stays/);
+});

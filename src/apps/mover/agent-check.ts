@@ -41,10 +41,11 @@ export class AgentCheck {
   async #checkBridge(pod: Pod, bridge: ProxyFacts, own: ProxyFacts): Promise<ProxyFacts> {
     const { name } = bridge;
     const { status: port } = bridgePorts(pod.spec.ephemeralContainers?.find((each) => each.name === name) ?? { name });
-    if (this.#defects.has(name) || !this.#mustAsk(bridge, own)) return withDefect(bridge, this.#defects.get(name));
+    if (!this.#mustAsk(bridge, own)) return withDefect(bridge, this.#defects.get(name));
     const error = await this.#ports('GET', port, '/healthz/ready').then(() => undefined, onlyTransient);
     const failures = error === undefined ? 0 : (this.#failures.get(name) ?? 0) + 1;
     this.#failures.set(name, failures);
+    this.#defects.delete(name);
     if (error === undefined) return bridge;
     const hasAnswered = error.httpStatus !== undefined;
     if (hasAnswered && bridge.readyMs < longestLagMs) return { ...bridge, isReady: false, isServing: true };
@@ -55,8 +56,9 @@ export class AgentCheck {
 
   #mustAsk({ name, isNew, isOpen, isReady, silentMs }: ProxyFacts, own: ProxyFacts): boolean {
     if (!isNew || !isOpen || !isReady || silentMs !== undefined || own.isNew || own.isPending === true) return false;
-    const hasBeenReady = this.#failures.get(name) === 0;
-    return own.isOpen || areProbesFailing(own) || !hasBeenReady;
+    const isNeeded = own.isOpen || areProbesFailing(own);
+    // A rescue keeps its bridge, so it has to notice when the agent answers again.
+    return this.#isRescue ? isNeeded || this.#failures.get(name) !== 0 : isNeeded && !this.#defects.has(name);
   }
 }
 
