@@ -85,7 +85,7 @@ for (const [what, agent, expected] of [
     assert.match((await moveWith(pod, agent, { isRescue: true }, context)).text, expected);
   });
 
-test('a later call keeps a bridge whose agent passes the probes, although its own requests fail', async (t) => {
+test('a later upgrade keeps a bridge that passes the probes, even if it cannot reach its agent', async (t) => {
   const pod = new SimulatedPod();
   const context = pod.context();
   t.mock.method(context.gate, 'enter', () => Promise.resolve({ kind: 'never', because: 'it captures DNS' }));

@@ -1,5 +1,5 @@
 // Checks that the agent of a bridge answers. Once the pod's own proxy is closed, the kubelet's probes of it go to that agent.
-// Istio's agent keeps running if another socket has its status port, and its Envoy gets ready.
+// A ready Envoy does not prove that, because Istio's agent keeps running if it cannot open its status port.
 import { bridgePorts, type HandoverFacts, type Pod, type ProxyFacts } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { withDefect } from './defect-check.ts';
@@ -7,7 +7,7 @@ import type { PodMove } from './move-context.ts';
 import type { PodPorts } from './observe.ts';
 import { mostAttempts } from './pod-client.ts';
 
-type Proxies = Pick<HandoverFacts, 'own' | 'bridges'>;
+type PodProxies = Pick<HandoverFacts, 'own' | 'bridges'>;
 
 /** An agent can get ready later than its Envoy, for example while it waits for its DNS table. */
 const longestLagMs = 30_000;
@@ -32,7 +32,7 @@ export class AgentCheck {
    * An upgrade does not use a bridge whose agent fails. A rescue does, and stops waiting for connections when the kubelet's probes fail too.
    * @throws TransientError if the request has to be repeated
    */
-  async check(pod: Pod, { own, bridges }: Proxies): Promise<Proxies> {
+  async check(pod: Pod, { own, bridges }: PodProxies): Promise<PodProxies> {
     const checked = await Promise.all(bridges.map((each) => this.#checkBridge(pod, each, own)));
     if (!this.#isRescue) return { own, bridges: checked };
     return { own: this.hasFailed && areProbesFailing(own) ? { ...own, isServing: false } : own, bridges };
@@ -50,7 +50,7 @@ export class AgentCheck {
     const hasAnswered = error.httpStatus !== undefined;
     if (hasAnswered && bridge.readyMs < longestLagMs) return { ...bridge, isReady: false, isServing: true };
     if (failures < mostAttempts) throw error;
-    this.#defects.set(name, hasAnswered ? notReady(name) : unanswered(port));
+    this.#defects.set(name, hasAnswered ? notReadyDefect(name) : unansweredDefect(port));
     return withDefect(bridge, this.#defects.get(name));
   }
 
@@ -71,10 +71,10 @@ function onlyTransient(error: unknown): TransientError {
   throw error;
 }
 
-function notReady(container: string): string {
+function notReadyDefect(container: string): string {
   return `the agent of the new proxy is not ready; the log of the container ${container} says why`;
 }
 
-function unanswered(port: number): string {
+function unansweredDefect(port: number): string {
   return `the agent of the new proxy does not answer on port ${port}. It hangs, or another socket has that port. If the next move fails too, replace the pod`;
 }

@@ -50,12 +50,12 @@ test('a pod whose move the cluster refuses does not stop the moves of other pods
 test('a pod near its deadline is skipped when its turn comes, but a deleted one counts as gone', async () => {
   const timed = { spec: { containers: [], activeDeadlineSeconds: 60 }, status: { startTime: '1970-01-01T00:00:00Z' } };
   const pods = ['runs', 'failed', 'deleted'].map((name) => ({ metadata: { name }, ...timed }) as unknown as Pod);
-  const present = new Map([
-    ['runs', pods[0]],
-    ['failed', { ...pods[1], status: { phase: 'Failed' } }],
-  ] as [string, unknown][]);
+  const present: Readonly<Record<string, unknown>> = {
+    runs: pods[0],
+    failed: { ...pods[1], status: { phase: 'Failed' } },
+  };
   const send: Cluster['send'] = ({ path }) => {
-    const body = present.get(path.split('/').at(-1) ?? '');
+    const body = present[path.split('/').at(-1) ?? ''];
     return Promise.resolve(body === undefined ? { status: 404, body: {} } : { status: 200, body });
   };
   assert.deepEqual(await resultsOf(send, pods), ['runs: skipped', 'failed: skipped', 'deleted: gone']);

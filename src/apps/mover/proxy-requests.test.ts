@@ -110,10 +110,10 @@ for (const [observedGeneration, quits] of [
   });
 
 for (const [what, hasTimedOut, expected] of [
-  ['has no status port is ended through its Envoy', false, [15201, 15200]],
-  ['hangs keeps its Envoy', true, [15201]],
+  ['ends Envoy if the agent has no status port', false, [15201, 15200]],
+  ['does not end Envoy if the agent hangs', true, [15201]],
 ] as const)
-  test(`a bridge whose agent ${what}`, async () => {
+  test(`ending a bridge ${what}`, async () => {
     const ports: number[] = [];
     const request = (_method: string, port: number, path: string) => {
       if (path === '/quitquitquit') ports.push(port);

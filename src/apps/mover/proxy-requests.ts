@@ -95,7 +95,8 @@ export async function endProxy(
 async function endBridge(client: Pick<PodClient, 'request'>, { status, admin }: BridgePorts): Promise<void> {
   await client.request('POST', status, '/drain').catch(() => undefined);
   await client.request('POST', status, '/quitquitquit').catch(async (error: unknown) => {
-    // An agent without its status port ends with its Envoy. If the agent hangs, its container would keep running, and later moves would wait for its start.
+    // An agent without its status port ends when its Envoy ends. A hanging agent does not, so its Envoy has to stay:
+    // later moves would take a container without Envoy for a bridge that is starting.
     if (!(error instanceof TransientError) || error.hasTimedOut) throw error;
     await client.request('POST', admin, '/quitquitquit');
   });

@@ -1,4 +1,4 @@
-// Warns of workloads that create pods from an earlier template. The steps of `adopt` rest on the present one.
+// Warns of workloads that create pods from an earlier template. `adopt` checks only the present template.
 import type { Problem } from '../../core/std/errors.ts';
 import type { Workload } from '../shared/lean-workload.ts';
 import { workloadFacts } from '../shared/workloads.ts';

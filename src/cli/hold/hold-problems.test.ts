@@ -85,21 +85,22 @@ for (const [apiVersion, kind, shown] of [
     assert.match(requests.join(), /"annotations":\{"sidecar.istio.io\/inject":"true"/);
   });
 
-test('a hold warns of a workload whose own selector keeps its pods on their revision', async () => {
-  const labels = { 'istio.io/rev': 'b-2' };
-  const pod = injectedPod('b-2');
-  const set = { metadata: { name: 'db', namespace: 'shop' }, spec: { selector: { matchLabels: labels } } };
-  const own = { 'shop/pods': [{ ...pod, metadata: { ...pod.metadata, labels } }], 'shop/statefulsets': [set] };
+/** The problems of a hold on a-1 in a cluster with these lists. The keys are parts of paths. */
+async function codesAndPaths(own: Readonly<Record<string, readonly object[]>>) {
   const answer: Cluster['send'] = ({ path }) => {
     const [, items = []] = Object.entries(own).find(([key]) => path.includes(key)) ?? [];
     return Promise.resolve({ status: 200, body: { items } });
   };
   const held = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
-  const problems = await readHoldProblems({ send: answer } as Cluster, held);
-  assert.deepEqual(
-    problems.map(({ code, path }) => [code, path]),
-    [['selector-loses-pods', 'shop/StatefulSet/db']],
-  );
+  return (await readHoldProblems({ send: answer } as Cluster, held)).map(({ code, path }) => [code, path]);
+}
+
+test('a hold warns of a workload whose own selector keeps its pods on their revision', async () => {
+  const labels = { 'istio.io/rev': 'b-2' };
+  const pod = injectedPod('b-2');
+  const set = { metadata: { name: 'db', namespace: 'shop' }, spec: { selector: { matchLabels: labels } } };
+  const own = { 'shop/pods': [{ ...pod, metadata: { ...pod.metadata, labels } }], 'shop/statefulsets': [set] };
+  assert.deepEqual(await codesAndPaths(own), [['selector-loses-pods', 'shop/StatefulSet/db']]);
 });
 
 for (const [what, isInTemplate, created, expected] of [
@@ -137,14 +138,5 @@ test('a hold warns once of a DaemonSet whose next deploy can replace all pods', 
   const ownerReferences = [{ kind: 'DaemonSet', name: 'logs', controller: true }];
   const daemon = { ...pod, metadata: { ...pod.metadata, ownerReferences } };
   const own = { 'shop/pods': [daemon, daemon], 'daemonsets?fieldSelector': [{ spec: { minReadySeconds: 60 } }] };
-  const answer: Cluster['send'] = ({ path }) => {
-    const [, items = []] = Object.entries(own).find(([key]) => path.includes(key)) ?? [];
-    return Promise.resolve({ status: 200, body: { items } });
-  };
-  const held = { namespace: 'shop', revision: 'a-1', untilMs: 1, because: '' };
-  const problems = await readHoldProblems({ send: answer } as Cluster, held);
-  assert.deepEqual(
-    problems.map(({ code, path }) => [code, path]),
-    [['deploy-too-soon', 'shop/DaemonSet/logs']],
-  );
+  assert.deepEqual(await codesAndPaths(own), [['deploy-too-soon', 'shop/DaemonSet/logs']]);
 });

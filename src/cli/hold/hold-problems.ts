@@ -1,4 +1,4 @@
-// What a hold does not do for the running pods of its namespace: objects that lose them, and workloads whose new pods do not follow it.
+// The problems of a hold for the running pods of its namespace: objects that lose them, workloads whose new pods do not follow it, and deploys that must wait.
 import { lostObjects } from '../../apps/mover/lost-objects.ts';
 import { readDeployRisks } from '../../apps/mover/move-warnings.ts';
 import type { Hold } from '../../core/rollout/hold/index.ts';

@@ -22,12 +22,12 @@ export async function newestFrom(store: Store, first: number, role: string): Pro
   return version;
 }
 
-const impostorHint = 'check that no login page or cache answers in the place of the store';
+const wrongServerHint = 'check that no login page or cache answers in the place of the store';
 
 /** With a server that answers each request, the search for the newest version would never end. */
 async function requireNotFound(store: Store): Promise<void> {
   if ((await readText(store, randomUUID())) === undefined) return;
-  throw new UsageError(`${store.name} answers with HTTP 200 for a file that does not exist`, { hint: impostorHint });
+  throw new UsageError(`${store.name} answers with HTTP 200 for a file that does not exist`, { hint: wrongServerHint });
 }
 
 /** Reads the file back, because a proxy can answer with 200 and a login page. @throws TransientError */
@@ -37,7 +37,7 @@ export async function createFile(store: Store, name: string, content: { readonly
 }
 
 export function notStored(store: Store, path: string): TransientError {
-  return new TransientError(`${store.name} has accepted ${path}, but does not return it`, { hint: impostorHint });
+  return new TransientError(`${store.name} has accepted ${path}, but does not return it`, { hint: wrongServerHint });
 }
 
 export function conflict(store: Store, name: string): TransientError {

@@ -8,7 +8,7 @@ export function isProxyLeftOver({ spec, status }: Pod): boolean {
   return spec.restartPolicy === 'Never' && all.length > 1 && running.length === 1 && running[0]?.name === proxyName;
 }
 
-/** Whether the application has ended for good with exit code 0. The kubelet ends a native sidecar then, but the pod runs until its bridge has drained. */
+/** Whether the application has ended with exit code 0 and will not restart. The kubelet ends a native sidecar then, but the pod runs until its bridge has drained. */
 export function hasApplicationSucceeded({ spec, status }: Pod): boolean {
   const all = status?.containerStatuses ?? [];
   return (

@@ -26,7 +26,7 @@ export function availabilityWait(pod: Pod, controller: JsonObject, state: PodsSt
   return { kind: 'later', until: `${name} has been ready for ${seconds} s (minReadySeconds)`, busy: name, untilMs };
 }
 
-/** The warning for a rescue, which does not wait. */
+/** Warns of a deploy soon after a rescue, because a rescue does not wait for `minReadySeconds`. */
 export function deployRisks(pod: Pod, controller: JsonObject, namespace: string): readonly Problem[] {
   const seconds = replaceableSeconds(pod, controller);
   if (seconds === 0) return [];
@@ -36,7 +36,7 @@ export function deployRisks(pod: Pod, controller: JsonObject, namespace: string)
   return [{ code: 'deploy-too-soon', severity: 'warning', path, message, hint }];
 }
 
-/** For how long after its restart a roll-out would replace the pod, whatever maxUnavailable says. */
+/** For this long after the restart of its proxy, a roll-out would replace the pod and ignore maxUnavailable. 0 if it would not. */
 function replaceableSeconds(pod: Pod, controller: JsonObject): number {
   const spec = objectAt(controller, 'spec');
   // With maxSurge, a DaemonSet keeps a ready pod until the new one is available.
