@@ -25,7 +25,7 @@ import { promisify } from 'node:util';
 import { buildAgent } from '../../scripts/build-agent.ts';
 import { version } from '../../src/cli/shared/version.ts';
 import { startLoad } from './load.ts';
-import { goalMb, measureAgent } from './measure.ts';
+import { furtherGoalMb, goalMb, measureAgent } from './measure.ts';
 import { freePorts, startScene, timeLimit, until, waitUntilReady } from './scene.ts';
 import { frequentRenewal, nextCertificate, startSecureScene, waitForMtls } from './secure-scene.ts';
 import { startApp } from './servers.ts';
@@ -117,7 +117,7 @@ test('the built agent needs at most 150 ms of CPU time to start, and 64 MB of me
     found.rss25kMb <= found.rss5kMb * 1.05,
     `RSS ${found.rss5kMb} MB after 5,000 polls, ${found.rss25kMb} MB after 25,000`,
   );
-  assert.ok(found.pssFurtherMb <= 12, `each further agent uses ${found.pssFurtherMb} MB`);
+  assert.ok(found.pssFurtherMb <= furtherGoalMb, `each further agent uses ${found.pssFurtherMb} MB`);
 });
 
 for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const)

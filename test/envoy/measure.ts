@@ -14,6 +14,8 @@ import { freePorts, type Scene, type SceneOptions, startScene, until } from './s
 const settlesWithinMs = 60_000;
 /** The goal for the resident memory of an agent. */
 export const goalMb = 64;
+/** The goal for the memory that each further agent adds to a node. */
+export const furtherGoalMb = 12;
 
 export interface Measured {
   /** Time from the start of the process to the start of Envoy. */
@@ -45,14 +47,11 @@ export async function measureAgent(t: Pick<TestContext, 'after'>, options: Measu
   await poll(scene, 5000);
   const rss5kMb = memory(pid, 'Rss');
   await poll(scene, 20_000);
-  const rss25kMb = await settledRss(pid, Math.min(rss5kMb * 1.02, goalMb));
+  const rss25kMb = await settled(() => memory(pid, 'Rss'), Math.min(rss5kMb * 1.02, goalMb));
   const pssMb = memory(pid, 'Pss');
   const further = [await startScene(t, options), await startScene(t, options), await startScene(t, options)];
   await Promise.all(further.map(answersReady));
-  // A further agent adds its private pages to the PSS of all. The sum itself also changes with the first agent's heap.
-  const pids = further.map(({ agent }) => agent.process.pid ?? 0);
-  const privateMb = pids.reduce((sum, each) => sum + memory(each, 'Private_Clean') + memory(each, 'Private_Dirty'), 0);
-  const pssFurtherMb = privateMb / further.length;
+  const pssFurtherMb = await settled(() => meanPrivateMb(further), furtherGoalMb);
   return rounded({ startMs, startCpuMs, readyMs, rssReadyMb, rss5kMb, rss25kMb, pssMb, pssFurtherMb });
 }
 
@@ -122,11 +121,21 @@ async function poll({ ports }: Scene, times: number): Promise<void> {
   await getOnce(ports.status, '/stats/prometheus');
 }
 
-/** The runtime returns unused memory within seconds after the readiness checks, so this waits for it. */
-async function settledRss(pid: number, expectedMb: number): Promise<number> {
+/**
+ * The runtime returns unused memory within seconds after the readiness checks, so this waits for it.
+ * On a busy machine, an agent answers more such checks while Envoy starts.
+ */
+async function settled(readMb: () => number, expectedMb: number): Promise<number> {
   const endMs = performance.now() + settlesWithinMs;
-  while (memory(pid, 'Rss') > expectedMb && performance.now() < endMs) await pause(500);
-  return memory(pid, 'Rss');
+  let mb = readMb();
+  for (; mb > expectedMb && performance.now() < endMs; mb = readMb()) await pause(500);
+  return mb;
+}
+
+/** A further agent adds its private pages to the PSS of all. The sum itself also changes with the first agent's heap. */
+function meanPrivateMb(scenes: readonly Scene[]): number {
+  const pids = scenes.map(({ agent }) => agent.process.pid ?? 0);
+  return pids.reduce((sum, pid) => sum + memory(pid, 'Private_Clean') + memory(pid, 'Private_Dirty'), 0) / pids.length;
 }
 
 function memory(pid: number, kind: 'Rss' | 'Pss' | 'Private_Clean' | 'Private_Dirty'): number {
