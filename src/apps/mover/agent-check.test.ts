@@ -8,7 +8,7 @@ import { movePod } from './move-pod.ts';
 import { SimulatedPod } from './testing/simulated-pod.ts';
 
 /** The status of the answer of the bridge's agent at a time. Undefined: it refuses the connection. */
-type Agent = (nowMs: number) => number | undefined;
+type Agent = (nowMs: number) => number | 'hangs' | undefined;
 
 /** The kubelet reports the first container of the pod's own proxy as not ready from `unreadyAtMs` on. */
 async function moveWith(
@@ -20,6 +20,10 @@ async function moveWith(
   const podHttp: PodHttp = async (request) => {
     const status = [15000, 15020, 15200].includes(request.port) ? 200 : agent(context.nowMs());
     if (status === undefined) throw new TransientError('connection refused');
+    if (status === 'hangs') {
+      await context.sleep(10_000);
+      throw new TransientError('no answer', { hasTimedOut: true });
+    }
     return status === 200 ? await context.podHttp(request) : { status, body: '' };
   };
   const send: Cluster['send'] = async (request) => {
@@ -67,6 +71,12 @@ for (const [isRescue, step, expected] of [
     assert.deepEqual([timesMs.get(step), pod.open], [61_000, [15000]]);
   });
 
+test('an agent that hangs does not delay the recovery from a crash of its bridge', async () => {
+  const pod = new SimulatedPod({ active: 1, bridgeDiesAtMs: 45_000 });
+  const { timesMs } = await moveWith(pod, () => 'hangs', { isRescue: true });
+  assert.equal(timesMs.get('recover'), 45_000);
+});
+
 test('a rescue waits for connections while the agent of its bridge starts', async () => {
   const agent: Agent = (nowMs) => (nowMs < 9000 ? 503 : 200);
   const { timesMs } = await moveWith(new SimulatedPod({ active: 1 }), agent, { isRescue: true, unreadyAtMs: 0 });
@@ -77,6 +87,9 @@ for (const [what, agent, expected] of [
   ['answers', () => 200, /^stays/],
   ['is silent for some seconds', (nowMs: number) => (nowMs < 7000 ? undefined : 200), /^stays/],
   ['has no status port', answersUntil(0), /^done/],
+  ['gets ready long after its Envoy', (nowMs: number) => (nowMs < 25_000 ? 503 : 200), /^stays/],
+  ['never gets ready', () => 503, /^done/],
+  ['is silent, and then never gets ready', (nowMs: number) => (nowMs < 4000 ? undefined : 503), /^done/],
 ] as const)
   test(`the rescue of a pod whose proxy should not restart, with an agent that ${what}`, async (t) => {
     const pod = new SimulatedPod();

@@ -12,20 +12,30 @@ type PodProxies = Pick<HandoverFacts, 'own' | 'bridges'>;
 /** An agent can get ready later than its Envoy, for example while it waits for its DNS table. */
 const longestLagMs = 30_000;
 
+/** What the requests since the last successful one have shown. */
+interface Failures {
+  readonly count: number;
+  readonly defect?: string | undefined;
+  /** The agent gets no more requests, because each would delay the move until it times out. */
+  readonly hangs?: boolean;
+}
+
 export class AgentCheck {
   readonly #ports: PodPorts;
   readonly #isRescue: boolean;
-  /** The requests that have failed in a row, by the name of the bridge. */
-  readonly #failures = new Map<string, number>();
-  readonly #defects = new Map<string, string>();
+  /** By the name of the bridge. */
+  readonly #failures = new Map<string, Failures>();
+  #isStarting = false;
 
   constructor(ports: PodPorts, { isRescue = false }: PodMove) {
     this.#ports = ports;
     this.#isRescue = isRescue;
   }
 
-  get hasFailed(): boolean {
-    return this.#defects.size > 0;
+  /** The result of the last check. An agent is `starting` for at most `longestLagMs`. */
+  get state(): 'fine' | 'starting' | 'failed' {
+    if ([...this.#failures.values()].some(({ defect }) => defect !== undefined)) return 'failed';
+    return this.#isStarting ? 'starting' : 'fine';
   }
 
   /**
@@ -33,32 +43,41 @@ export class AgentCheck {
    * @throws TransientError if the request has to be repeated
    */
   async check(pod: Pod, { own, bridges }: PodProxies): Promise<PodProxies> {
-    const checked = await Promise.all(bridges.map((each) => this.#checkBridge(pod, each, own)));
+    this.#isStarting = false;
+    const checked = await Promise.all(
+      bridges.map(async (each) => {
+        const facts = this.#mustAsk(each, own) ? await this.#ask(pod, each) : each;
+        return withDefect(facts, this.#failures.get(each.name)?.defect);
+      }),
+    );
     if (!this.#isRescue) return { own, bridges: checked };
-    return { own: this.hasFailed && areProbesFailing(own) ? { ...own, isServing: false } : own, bridges };
+    return { own: this.state === 'failed' && areProbesFailing(own) ? { ...own, isServing: false } : own, bridges };
   }
 
-  async #checkBridge(pod: Pod, bridge: ProxyFacts, own: ProxyFacts): Promise<ProxyFacts> {
+  async #ask(pod: Pod, bridge: ProxyFacts): Promise<ProxyFacts> {
     const { name } = bridge;
     const { status: port } = bridgePorts(pod.spec.ephemeralContainers?.find((each) => each.name === name) ?? { name });
-    if (!this.#mustAsk(bridge, own)) return withDefect(bridge, this.#defects.get(name));
     const error = await this.#ports('GET', port, '/healthz/ready').then(() => undefined, onlyTransient);
-    const failures = error === undefined ? 0 : (this.#failures.get(name) ?? 0) + 1;
-    this.#failures.set(name, failures);
-    this.#defects.delete(name);
+    const count = error === undefined ? 0 : (this.#failures.get(name)?.count ?? 0) + 1;
+    this.#failures.set(name, { count });
     if (error === undefined) return bridge;
     const hasAnswered = error.httpStatus !== undefined;
-    if (hasAnswered && bridge.readyMs < longestLagMs) return { ...bridge, isReady: false, isServing: true };
-    if (failures < mostAttempts) throw error;
-    this.#defects.set(name, hasAnswered ? notReadyDefect(name) : unansweredDefect(port));
-    return withDefect(bridge, this.#defects.get(name));
+    if (hasAnswered && bridge.readyMs < longestLagMs) {
+      this.#isStarting = true;
+      return { ...bridge, isReady: false, isServing: true };
+    }
+    if (count < mostAttempts) throw error;
+    const defect = hasAnswered ? notReadyDefect(name) : unansweredDefect(port);
+    this.#failures.set(name, { count, defect, hangs: error.hasTimedOut });
+    return bridge;
   }
 
   #mustAsk({ name, isNew, isOpen, isReady, silentMs }: ProxyFacts, own: ProxyFacts): boolean {
     if (!isNew || !isOpen || !isReady || silentMs !== undefined || own.isNew || own.isPending === true) return false;
+    const { count, defect, hangs = false } = this.#failures.get(name) ?? {};
     const isNeeded = own.isOpen || areProbesFailing(own);
     // A rescue keeps its bridge, so it has to notice when the agent answers again.
-    return this.#isRescue ? isNeeded || this.#failures.get(name) !== 0 : isNeeded && !this.#defects.has(name);
+    return this.#isRescue ? !hangs && (isNeeded || count !== 0) : isNeeded && defect === undefined;
   }
 }
 

@@ -166,10 +166,12 @@ export class Handover {
     return undefined;
   }
 
-  /** The pod must not stay on a bridge whose agent has failed. */
+  /** The pod must not stay on a bridge whose agent has failed, or may never get ready. */
   async #askGate(pod: Pod): Promise<Permission> {
     const permission = await this.#context.gate.enter(pod, this.#move.isRescue);
-    return 'because' in permission && this.#watch.hasFailedAgent ? { kind: 'now' } : permission;
+    const { agent } = this.#watch;
+    if (!('because' in permission) || agent === 'fine') return permission;
+    return agent === 'failed' ? { kind: 'now' } : { kind: 'later', until: 'the agent of the new proxy is ready' };
   }
 }
 

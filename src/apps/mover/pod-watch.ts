@@ -50,9 +50,9 @@ export class PodWatch {
     return { ...seen, failure: this.#failed ?? unexpectedEnd(pod, call) };
   }
 
-  /** A bridge with such an agent cannot keep the pod ready. */
-  get hasFailedAgent(): boolean {
-    return this.#agents.hasFailed;
+  /** A bridge can keep the pod ready only if its agent is fine. */
+  get agent(): AgentCheck['state'] {
+    return this.#agents.state;
   }
 
   fail(because: string): void {
