@@ -185,12 +185,16 @@ for (const name of ['AWS_REGION', 'AWS_ACCESS_KEY_ID'])
     assert.match(await run('init', 2), /hint: set AWS_REGION and the credentials/);
   });
 
-test('the hint for HTTP 403 mentions the right to read', async () => {
-  useStore(origin);
-  await run('init');
-  intercept = answerWith(403);
-  assert.match(await run('publish', 2), /that you may read the store/);
-});
+for (const [kind, prefix, hint] of [
+  ['a web server', origin, /that you may read the store/],
+  ['S3', 's3://bucket', /hint: allow .*s3:ListBucket/],
+] as const)
+  test(`the hint for HTTP 403 from ${kind} mentions the right to read`, async () => {
+    useStore(prefix);
+    await run('init');
+    intercept = answerWith(403);
+    assert.match(await run('publish', 2), hint);
+  });
 
 for (const prefix of ['http://store.invalid/web', 's3://bucket'])
   test(`the commands reach ${prefix} through the proxy in HTTP_PROXY`, async () => {

@@ -75,6 +75,13 @@ function statusOf(error: unknown): number | undefined {
   return (error as Partial<S3ServiceException>).$metadata?.httpStatusCode;
 }
 
+const hints: Readonly<Record<number, { readonly hint: string }>> = {
+  301: { hint: 'set AWS_REGION to the region of the bucket' },
+  403: {
+    hint: 'allow s3:GetObject, s3:PutObject and s3:ListBucket; without the last, S3 answers 403 for missing files',
+  },
+};
+
 function failure(cause: unknown, action: string): Error {
   const { name, message: reason } = cause as Error;
   const status = statusOf(cause);
@@ -83,5 +90,5 @@ function failure(cause: unknown, action: string): Error {
     return new UsageError(message, { cause, hint: 'set AWS_REGION and the credentials, as for `aws`' });
   // S3 answers with 409 to simultaneous conditional writes, and with 400 to a stalled upload.
   const isTransient = status === undefined || status === 409 || name === 'RequestTimeout';
-  return isTransient ? new TransientError(message, { cause }) : statusFailure(status, message);
+  return isTransient ? new TransientError(message, { cause }) : statusFailure(status, message, hints[status]);
 }
