@@ -42,7 +42,7 @@ const steps: Readonly<Record<string, (scene: Scene) => Promise<void> | void>> = 
     machine.setTag('1-26-0');
     await machine.logs(/cannot write the state/);
     const { downloadError = '', ...rest } = machine.report();
-    assert.deepEqual(rest, { requested: '1-25-2', serving: '1-25-2', isIdle: true });
+    assert.deepEqual(rest, { requested: '1-25-2', serving: '1-25-2', isIdle: true, crashes: 1 });
     assert.match(downloadError, /ENOSPC/);
   },
   'metadata with a wrong signature is not used': async ({ site, machine, disk }) => {

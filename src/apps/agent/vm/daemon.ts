@@ -3,7 +3,9 @@ import {
   dueAtMs,
   type HostEffect,
   type HostInput,
+  type HostReport,
   type HostState,
+  ProxyHistory,
   reportHost,
   revisionOfRules,
   transition,
@@ -40,6 +42,7 @@ export class Daemon {
   readonly #effects: Queue;
   /** Changes of rules can take long, so other effects do not wait for them. */
   readonly #rules: Queue;
+  readonly #history: ProxyHistory;
   #state: HostState;
   #pinned: string | undefined;
   /** Why the last state could not be written. */
@@ -47,8 +50,6 @@ export class Daemon {
   #lastMessage = '';
   /** Whether this daemon has written interception rules. */
   #hasRules = false;
-  /** The wait for the next input `unserved` counts from this time. */
-  #servedMs: number;
 
   constructor(options: DaemonOptions, context: Context) {
     const feed = (input: HostInput): void => this.#feed(input);
@@ -59,7 +60,7 @@ export class Daemon {
     this.#downloads = new Downloads(options, context, feed);
     this.#effects = new Queue(context);
     this.#rules = new Queue(context);
-    this.#servedMs = context.host.clock.nowMs();
+    this.#history = new ProxyHistory(usualHostPolicy, context.host.clock.nowMs());
     this.#state = restoreState(context.host, options.folders);
   }
 
@@ -68,23 +69,21 @@ export class Daemon {
     void this.#ensureRules();
     this.#resume();
     void this.#followTag();
-    void serveReport(() => reportHost(this.#state, { pinned: this.#pinned, diskError: this.#problem }), this.#context);
+    void serveReport(() => this.#report(), this.#context);
     for (;;) {
       const pauseMs = await this.#proxies.poll();
-      this.#watchOutage();
+      const nowMs = this.#context.host.clock.nowMs();
+      if (this.#history.isUnserved(this.#proxies.hasReady(), nowMs)) this.#feed({ kind: 'unserved' });
       const tickAtMs = dueAtMs(usualHostPolicy, this.#state) ?? Number.POSITIVE_INFINITY;
       // No deadline passes while the disk is full: `resume` restarts it afterwards.
-      if (this.#problem === undefined && this.#context.host.clock.nowMs() >= tickAtMs) this.#feed({ kind: 'tick' });
+      if (this.#problem === undefined && nowMs >= tickAtMs) this.#feed({ kind: 'tick' });
       await pause(this.#context.host, pauseMs);
     }
   }
 
-  #watchOutage(): void {
-    const nowMs = this.#context.host.clock.nowMs();
-    if (this.#proxies.hasReady()) this.#servedMs = nowMs;
-    if (nowMs - this.#servedMs < usualHostPolicy.startMs) return;
-    this.#servedMs = nowMs;
-    this.#feed({ kind: 'unserved' });
+  #report(): HostReport {
+    const crashes = this.#history.countCrashes(this.#state.serving, this.#context.host.clock.nowMs());
+    return reportHost(this.#state, { pinned: this.#pinned, crashes, diskError: this.#problem });
   }
 
   /** A boot removes the rules. Without them, clients reach the application without any policy, so they do not wait for a ready proxy. */
@@ -122,6 +121,7 @@ export class Daemon {
 
   #feed(input: HostInput): void {
     const { host, log } = this.#context;
+    this.#history.record(input, this.#state.serving, host.clock.nowMs());
     const [next, effects] = transition(usualHostPolicy, this.#state, input, host.clock.nowMs());
     const problem = next === this.#state ? undefined : writeState(host, this.#options.folders, next);
     if (problem !== undefined) return this.#keepState(problem);
@@ -178,7 +178,7 @@ export class Daemon {
 
   /** An invalid tag is read every few seconds. */
   #logOnce({ level, message }: Extract<HostEffect, { kind: 'log' }>): void {
-    if (message !== this.#lastMessage) this.#context.log(level, message);
+    if (level === 'error' || message !== this.#lastMessage) this.#context.log(level, message);
     this.#lastMessage = message;
   }
 

@@ -117,7 +117,7 @@ export class Proxies {
       if (isDraining) registerServing(this.#host, () => this.#open());
       if (isDraining && this.hasReady()) endOrphans(this.#host, this.#folders, () => this.#unusedSlots());
       if (isDraining) void this.#reportDrained(revision);
-      else this.#feed({ kind: 'exited', revision, because: 'its agent ended' });
+      else this.#feed({ kind: 'exited', revision, because: 'its agent ended', isCrash: true });
     } else if (!isDraining) {
       const readiness = await readReadiness(this.#host, proxy.slot);
       if (readiness === 'ending') this.#replace(proxy);

@@ -159,6 +159,27 @@ for (const [what, report, message] of [
     assert.match(problem?.message ?? '', message);
   });
 
+test('a roll-out stops after two machines whose new proxy keeps crashing, and its rollback does not', async () => {
+  const simulation = new Simulation(4);
+  simulation.hasFaults = false;
+  let nowMs = 0;
+  const usual = simulation.context(async (perform) => perform());
+  const readReport: PassContext['readReport'] = async (id) => {
+    const report = await usual.readReport(id);
+    return report && { ...report, crashes: report.serving === '1-2' ? 2 : undefined };
+  };
+  const countUpgraded = async (): Promise<number> => {
+    for (let i = 0; i < 20; i++, nowMs += 60_000) {
+      await runPass({ ...usual, readReport, nowMs: () => nowMs }, new AbortController().signal);
+      for (const vm of simulation.vms) vm.serving = vm.tags[tagKeys.revision] ?? '';
+    }
+    return simulation.vms.filter(({ serving }) => serving === '1-2').length;
+  };
+  assert.equal(await countUpgraded(), 2);
+  simulation.target = '1-1';
+  assert.equal(await countUpgraded(), 0);
+});
+
 test('a roll-out keeps its start when all machines are replaced', async () => {
   const simulation = new Simulation(0);
   const vm = simulation.vms[0] ?? assert.fail();

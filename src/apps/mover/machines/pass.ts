@@ -21,6 +21,7 @@ import {
   type UpdateProblem,
   type UpdateRules,
   type WorkloadEntry,
+  watchedMachines,
 } from '../../../core/vm/updates/index.ts';
 import type { Cloud } from '../../../ports/cloud.ts';
 import type { Log } from '../../../ports/log.ts';
@@ -75,7 +76,8 @@ export async function runPass(
   const { rejected, starts = new Map() } = memory;
   const rules = { ...(await context.readRules()), lastStartMs: startFinder(starts) };
   const turns = new Map(Array.from(rejected, (id, i) => [id, i + 1]));
-  const machines = (await observeMachines(context, rules)).map((each) => ({ ...each, rejection: turns.get(each.id) }));
+  const observed = await observeMachines(context, rules, context.nowMs());
+  const machines = observed.map((each) => ({ ...each, rejection: turns.get(each.id) }));
   const observedMs = context.nowMs();
   memory.broken = rememberBroken(memory.broken, machines, rules.targetOf);
   const { changes, problems } = decideUpdates(machines, { ...rules, removed: memory.broken.removed }, observedMs);
@@ -109,11 +111,15 @@ function rankOf({ kind, machine }: TagChange): number {
 }
 
 /** Reads the health last, so that it is newer than a report that the new proxy serves. */
-export async function observeMachines(sources: Sources, rules: UpdateRules): Promise<readonly Machine[]> {
+export async function observeMachines(
+  sources: Sources,
+  rules: UpdateRules,
+  nowMs: number,
+): Promise<readonly Machine[]> {
   const { cloud, readEntries, readReport, readConfiguration } = sources;
   const machines = await cloud.list();
   const updating = machines.filter((each) => isUpdating(each) || revisionOf(each) === '');
-  const reports = await readReports(updating, readReport);
+  const reports = await readReports([...updating, ...watchedMachines(machines, rules, nowMs)], readReport);
   const reporting = machines.map((each) => ({ ...each, report: reports.get(each.id) }));
   const configurations = await readConfigurations(reporting, rules, readConfiguration);
   const entries = await readEntries();

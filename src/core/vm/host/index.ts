@@ -1,4 +1,5 @@
 // Public API of the host: how a virtual machine changes its proxy.
+export { ProxyHistory } from './history.ts';
 export { transition } from './machine.ts';
 export { type HostReport, reportHost, reportPort } from './report.ts';
 export {

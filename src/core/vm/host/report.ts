@@ -16,6 +16,8 @@ export interface HostReport {
   /** Why the last attempt of a download failed, or why none can begin. It is repeated. */
   readonly downloadError?: string | undefined;
   readonly failed?: Failure | undefined;
+  /** How often the proxy of `serving` has crashed in the last hour. Missing if it has not. */
+  readonly crashes?: number | undefined;
   /** The revision of `mxagent pin`. The tag has no effect while there is one. */
   readonly pinned?: string | undefined;
 }
@@ -23,9 +25,9 @@ export interface HostReport {
 /** `diskError` is why the state cannot be written. No download begins then. */
 export function reportHost(
   { requested, serving, phase, failed }: HostState,
-  { pinned, diskError }: Readonly<Record<'pinned' | 'diskError', string | undefined>>,
+  { pinned, crashes, diskError }: Pick<HostReport, 'pinned' | 'crashes'> & { readonly diskError: string | undefined },
 ): HostReport {
   const downloadError = diskError ?? (phase.at === 'downloading' ? phase.downloadError : undefined);
   const joined = phase.at === 'draining' ? phase.revision : undefined;
-  return { requested, serving, joined, isIdle: phase.at === 'idle', downloadError, failed, pinned };
+  return { requested, serving, joined, isIdle: phase.at === 'idle', downloadError, failed, crashes, pinned };
 }

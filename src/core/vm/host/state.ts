@@ -40,7 +40,8 @@ export type HostInput =
   | { readonly kind: 'fetch-failed'; readonly revision: string; readonly because: string; readonly isFinal: boolean }
   | { readonly kind: 'ready'; readonly revision: string }
   | { readonly kind: 'intercepted'; readonly revision: string }
-  | { readonly kind: 'exited'; readonly revision: string; readonly because: string }
+  /** `isCrash`: the process has ended without a drain. */
+  | { readonly kind: 'exited'; readonly revision: string; readonly because: string; readonly isCrash?: true }
   /** The proxy that `drain` has ended. */
   | { readonly kind: 'drained'; readonly revision: string }
   /** No proxy has been ready for `startMs`. It is repeated. */

@@ -1,8 +1,18 @@
 // Chooses the machines of one workload group whose updates begin now.
 import { chooseFirstRevisions, isNew, isStarting, isTargetProven, mayBeLaunching } from './first-revision.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
-import { isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf, updateStartOf } from './machine.ts';
 import {
+  isCrashing,
+  isOverdue,
+  isUpdating,
+  type Machine,
+  revisionOf,
+  rollbackTest,
+  updateOf,
+  updateStartOf,
+} from './machine.ts';
+import {
+  crashProblem,
   limitProblems,
   lostProblems,
   machineProblem,
@@ -36,7 +46,7 @@ export function chooseMachines(group: Group): Choice {
     ],
     problems: [
       ...(isStopped ? [stopped(group, failed)] : []),
-      ...machines.flatMap((each) => machineProblem(each, group) ?? []),
+      ...machines.flatMap((each) => machineProblem(each, group) ?? crashProblem(each, group) ?? []),
       ...lost,
       ...limitProblems(group, due),
       ...rollbackProblems(group, back),
@@ -45,7 +55,10 @@ export function chooseMachines(group: Group): Choice {
 }
 
 function failedMachines(group: Group): readonly Machine[] {
-  const present = group.machines.filter((each) => revisionOf(each) === group.target && hasFailedUpgrade(each));
+  const { machines, target } = group;
+  const present = machines.filter(
+    (each) => (revisionOf(each) === target && hasFailedUpgrade(each)) || isCrashing(each, target),
+  );
   return [...present, ...removedIn(group, 'upgrade')];
 }
 

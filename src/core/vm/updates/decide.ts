@@ -8,6 +8,7 @@ import { compareCodePoints } from '../../std/order.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { chooseMachines } from './choose.ts';
 import {
+  type CloudMachine,
   groupOf,
   hasCluster,
   type Machine,
@@ -73,7 +74,7 @@ export function decideUpdates(machines: readonly Machine[], rules: UpdateRules, 
   };
 }
 
-export function sortMachines(machines: readonly Machine[], { slotOf }: UpdateRules): readonly Machine[] {
+export function sortMachines<T extends CloudMachine>(machines: readonly T[], { slotOf }: UpdateRules): readonly T[] {
   return machines.toSorted((a, b) => slotOf(a.id) - slotOf(b.id) || compareCodePoints(a.id, b.id));
 }
 
@@ -117,7 +118,7 @@ export function rolloutTag(target: string, startMs: number): Tags {
  * The latest recorded time, because a machine that was stopped may have that of an earlier attempt. Undefined if that time is of another
  * revision: the target's is then from an earlier roll-out. A time far in the future is from a wrong clock.
  */
-export function rolloutStartMs(machines: readonly Machine[], target: string, nowMs: number): number | undefined {
+export function rolloutStartMs(machines: readonly CloudMachine[], target: string, nowMs: number): number | undefined {
   const texts = new Set(machines.map(({ tags }) => tags[tagKeys.rollout] ?? ''));
   const starts = [...texts].flatMap((text) => {
     const [revision, time] = text.split('@');

@@ -114,6 +114,17 @@ export function presentRevision(machine: Reporting): string {
   return (isOnItsWay ? undefined : serving) ?? revisionOf(machine);
 }
 
+/** Whether the mover has given the machine this revision, and not in a rollback. */
+export function isUpgradedTo(target: string, machine: CloudMachine): boolean {
+  return revisionOf(machine) === target && (machine.tags[tagKeys.previous] ?? '') !== '';
+}
+
+/** One crash can have any cause. */
+export function isCrashing(machine: Reporting, target: string): boolean {
+  const { serving, crashes = 0 } = machine.report ?? {};
+  return isUpgradedTo(target, machine) && serving === target && crashes >= 2;
+}
+
 /** Undefined if the tag of the group is invalid. */
 export function namespaceOf(machine: CloudMachine): string | undefined {
   const [namespace = '', name = '', rest] = groupOf(machine).split('/');
@@ -151,7 +162,8 @@ export function parseReport(text: string): HostReport | undefined {
   const failed = revision === undefined ? undefined : { revision, because: because.slice(0, 300) };
   const [serving, joined, pinned] = ['serving', 'joined', 'pinned'].map((key) => textAt(data, key));
   const downloadError = textAt(data, 'downloadError')?.slice(0, 300);
-  return { isIdle, ...withoutUndefined({ serving, joined, pinned, failed, downloadError }) };
+  const crashes = typeof data['crashes'] === 'number' ? data['crashes'] : undefined;
+  return { isIdle, ...withoutUndefined({ serving, joined, pinned, failed, crashes, downloadError }) };
 }
 
 export interface WorkloadEntry {
