@@ -47,7 +47,7 @@ test('a pod whose move the cluster refuses does not stop the moves of other pods
   assert.deepEqual(await resultsOf(send, ['refused', 'deleted'].map(podNamed)), ['refused: stopped', 'deleted: gone']);
 });
 
-test('a pod near its deadline is skipped when its turn comes, but a deleted one counts as gone', async () => {
+test('a pod near its deadline is skipped when its turn comes, but one that has ended counts as gone', async () => {
   const timed = { spec: { containers: [], activeDeadlineSeconds: 60 }, status: { startTime: '1970-01-01T00:00:00Z' } };
   const pods = ['runs', 'failed', 'deleted'].map((name) => ({ metadata: { name }, ...timed }) as unknown as Pod);
   const present: Readonly<Record<string, unknown>> = {
@@ -58,7 +58,13 @@ test('a pod near its deadline is skipped when its turn comes, but a deleted one 
     const body = present[path.split('/').at(-1) ?? ''];
     return Promise.resolve(body === undefined ? { status: 404, body: {} } : { status: 200, body });
   };
-  assert.deepEqual(await resultsOf(send, pods), ['runs: skipped', 'failed: skipped', 'deleted: gone']);
+  assert.deepEqual(await resultsOf(send, pods), ['runs: skipped', 'failed: gone', 'deleted: gone']);
+});
+
+test('a pod that has failed before its turn does not stop the others of its workload', async () => {
+  const pods = ['first', 'second'].map((name) => ({ ...replica(name, 'job'), status: { phase: 'Failed' } }));
+  const send: Cluster['send'] = () => Promise.resolve({ status: 200, body: pods[0] });
+  assert.deepEqual(await resultsOf(send, pods), ['first: gone', 'second: gone']);
 });
 
 const replica = (name: string, owner: string, record?: object): Pod => ({

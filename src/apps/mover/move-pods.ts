@@ -2,7 +2,7 @@
 // If another call takes over a pod, no further pod begins.
 import { hasRunningBridge, isOver, type Pod, type Step } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
-import { controllerKey } from '../../core/workload/index.ts';
+import { podOwnerKey } from '../../core/workload/index.ts';
 import { pause } from './handover.ts';
 import { type MoveContext, type Outcome, outcomeOfEnd, type PodMove } from './move-context.ts';
 import { movePod } from './move-pod.ts';
@@ -57,7 +57,9 @@ interface State {
 
 /** The pods of an interrupted call come first, then one pod of each workload, because others may have to wait for them. */
 function inOrder(pods: readonly PodToMove[]): PodToMove[] {
-  const firsts = new Set(Array.from(Map.groupBy(pods, ({ pod }) => ownerOf(pod)).values(), ([first]) => first));
+  const firsts = new Set(
+    Array.from(Map.groupBy(pods, ({ pod }) => podOwnerKey(pod.metadata)).values(), ([first]) => first),
+  );
   const rankOf = (each: PodToMove): number => (hasRunningBridge(each.pod) ? 0 : 2 - Number(firsts.has(each)));
   return pods.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
@@ -68,7 +70,7 @@ async function moveInTurn(
   { stops, trials, bugs }: State,
   options: MovePodsOptions,
 ): Promise<PodResult> {
-  const owner = ownerOf(pod);
+  const owner = podOwnerKey(pod.metadata);
   while (trials.has(owner) && !hasRunningBridge(pod)) await pause(context);
   const because = options.signal.aborted ? 'interrupted' : (stops.get(anyOwner) ?? stops.get(owner));
   if (because !== undefined) return { kind: 'skipped', because };
@@ -104,9 +106,4 @@ async function readLateRefusal(context: MoveContext, { pod, move }: PodToMove) {
 function stoppedBy(error: unknown, bugs: unknown[]): PodResult {
   if (!(error instanceof UsageError || error instanceof TransientError)) bugs.push(error);
   return { kind: 'stopped', because: error instanceof Error ? error.message : String(error) };
-}
-
-/** The object that controls the pod; a pod without one is its own owner. */
-function ownerOf({ metadata }: Pod): string {
-  return controllerKey(metadata) ?? `Pod/${metadata.name}`;
 }

@@ -5,6 +5,7 @@ import {
   deployRisks,
   needsRollOutCheck,
   type Pod,
+  portRisks,
   type StuckPods,
   stayingBridge,
   stayingSettings,
@@ -42,7 +43,7 @@ export async function readWarnings(cluster: Cluster, pod: Pod, move: PodMove, re
   const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs }, obstacle);
   const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
   const deploys = move.isRescue === true && !isMover ? await readDeployRisks(cluster, namespace, pod) : [];
-  return [...undone, ...pinned, ...staying, ...settings, ...deploys, ...backupRisks(pod)];
+  return [...undone, ...pinned, ...staying, ...settings, ...deploys, ...portRisks(pod, namespace), ...backupRisks(pod)];
 }
 
 export async function readDeployRisks(cluster: Cluster, namespace: string, pod: Pod): Promise<readonly Problem[]> {

@@ -334,6 +334,12 @@ const classic = (image: string) => ({
   containers: [{ ...proxyOf(old), name: 'istio-proxy', image }],
   restartPolicy: 'Never',
 });
+const withSysctls = (values: Readonly<Record<string, string>>) => ({
+  ...classic('proxyv2:a-1'),
+  securityContext: { sysctls: Object.entries(values).map(([name, value]) => ({ name, value })) },
+});
+const reserving = (ports: string) =>
+  withSysctls({ 'net.ipv4.ip_local_port_range': '1024 65535', 'net.ipv4.ip_local_reserved_ports': ports });
 const [init = { name: '' }] = old.spec.initContainers ?? [];
 for (const [what, spec, expected] of [
   ['captures DNS', { containers: [capturing] }, /^bridge-stays: .*DNS queries/],
@@ -349,6 +355,11 @@ for (const [what, spec, expected] of [
     { ...classic('proxyv2:a-1'), volumes: [{ name: 'data', persistentVolumeClaim: {} }] },
     /^restore-fails: /,
   ],
+  ['may use all ports', withSysctls({ 'net.ipv4.ip_local_port_range': '1024\t65535' }), /^port-in-range: /],
+  ['names that sysctl with slashes', withSysctls({ 'net/ipv4/ip_local_port_range': '1024 65535' }), /^port-in-range: /],
+  ['may use only high ports', withSysctls({ 'net.ipv4.ip_local_port_range': '20000 65535' }), /^$/],
+  ['reserves the ports of Istio', reserving('8080,15000-15299'), /^$/],
+  ['reserves other ports', reserving('8080,15000,15020-15090'), /^port-in-range: /],
 ] as const)
   test(`the warnings before the move of a pod that ${what}`, async () => {
     const prepared = await prepare({ ...old, spec: { ...spec, initContainers: [init] } }, 'b-2', { isBack: false });

@@ -17,6 +17,7 @@ import {
   managedGatewayKey,
   namesGatewayTemplate,
   ownerOf,
+  podOwnerKey,
   proxyRevision,
   qualifiedKind,
   type Reader,
@@ -112,9 +113,7 @@ async function readUnlabelled(
   const unlabelled = pods
     .map(({ metadata }) => metadata)
     .filter(({ labels = {} }) => labels[revisionKey] === undefined);
-  const labelsByOwner = new Map(
-    unlabelled.map((each) => [controllerKey(each) ?? `Pod/${each.name}`, each.labels ?? {}]),
-  );
+  const labelsByOwner = new Map(unlabelled.map((each) => [podOwnerKey(each), each.labels ?? {}]));
   const found = await inBatches([...labelsByOwner], async ([owner, labels]) => {
     const pod = await dryRunPod(cluster, namespace, labels);
     return pod.kind === 'created' && pod.injected !== undefined && revisionName(pod.injected) !== revision

@@ -186,7 +186,7 @@ function resultText(result: PodResult, { from, to }: Route, seconds: number): st
     case 'stopped':
       return `has not finished its move to ${to}${result.isFinal ? '' : '; run the command again'}: ${result.because}`;
     case 'gone':
-      return 'has completed or was deleted during its move';
+      return 'has ended or was deleted';
     case 'taken-over':
       return 'another call has taken over its move';
     case 'skipped':

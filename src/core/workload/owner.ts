@@ -13,3 +13,8 @@ export function controllerKey(metadata: unknown): string | undefined {
   const owner = controllerReference(asObject(metadata));
   return owner && `${textAt(owner, 'kind')}/${nameOf(owner)}`;
 }
+
+/** Like `controllerKey`, but a pod without a controller is its own workload: `Pod/name`. */
+export function podOwnerKey(metadata: { readonly name: string }): string {
+  return controllerKey(metadata) ?? `Pod/${metadata.name}`;
+}

@@ -3,12 +3,12 @@
 import { readNamespaceLabels, readTaggedRevision } from '../../../apps/mover/new-pod.ts';
 import type { WorkloadFacts } from '../../../core/admission/injectors/index.ts';
 import {
-  controllerKey,
   hasNativeSidecar,
   injectedRevision,
   isNativeByDefault,
   type Labels,
   nativeSidecarKey,
+  podOwnerKey,
   proxyRevision,
   requestedByNamespace,
   revisionKey,
@@ -84,7 +84,7 @@ function sidecarOf(pod: unknown): readonly SeenSidecar[] {
   const isUsual = !(nativeSidecarKey in annotations) && /\bsidecar\b/.test(annotations[templatesKey] ?? 'sidecar');
   const isNative = isUsual ? hasNativeSidecar({ annotations }) : undefined;
   const user = {
-    workload: controllerKey(metadata) ?? `Pod/${metadata.name}`,
+    workload: podOwnerKey(metadata),
     customInjection: customInjectionOfPod({ metadata }),
   };
   // A pod that has moved in place has two revisions.

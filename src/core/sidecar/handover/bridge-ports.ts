@@ -1,4 +1,4 @@
-// The ports of a bridge.
+// The name of a bridge, and the ports that follow from it.
 import { parseGoBool } from '../../std/go-bool.ts';
 import { bridgePrefix, bridgesOf, type Container, type Pod, proxyOf } from './pod.ts';
 import { variableOf } from './variables.ts';
@@ -23,6 +23,14 @@ export function bridgePorts(bridge: Container): BridgePorts {
   const admin = firstPort + 3 * (Number(bridge.name.slice(bridgePrefix.length)) - 1);
   const hasTunnelPort = variableOf(bridge, 'PROXY_CONFIG')?.includes(`:${admin},"statusPort":${tunnelPort}`) === true;
   return { admin, status: hasTunnelPort ? tunnelPort : admin + 1, dns: admin + 2 };
+}
+
+export function nextBridgeName({ spec, status }: Pod): string {
+  const known = [...(spec.ephemeralContainers ?? []), ...(status?.ephemeralContainerStatuses ?? [])].filter(
+    ({ name }) => name.startsWith(bridgePrefix),
+  );
+  const numbers = known.map(({ name }) => Number(name.slice(bridgePrefix.length)));
+  return `${bridgePrefix}${Math.max(0, ...numbers) + 1}`;
 }
 
 export function newBridgePorts(pod: Pod, name: string): BridgePorts {

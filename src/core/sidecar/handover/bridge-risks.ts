@@ -1,6 +1,7 @@
-// What can go wrong in a pod whose bridge stays.
+// What can go wrong in a pod because of its bridge.
 import type { Problem } from '../../std/errors.ts';
-import { controllerKey } from '../../workload/index.ts';
+import { podOwnerKey } from '../../workload/index.ts';
+import { newBridgePorts, nextBridgeName } from './bridge-ports.ts';
 import { bridgePrefix, hasRunningBridge, type Pod } from './pod.ts';
 import { backOffObstacle, lastingObstacle } from './restart-obstacle.ts';
 
@@ -33,7 +34,7 @@ interface Move {
 
 /** A warning if the bridge will stay after a move to this image. `obstacle` is a reason outside the pod. */
 export function stayingBridge(pod: Pod, { namespace, image, nowMs }: Move, obstacle?: string): readonly Problem[] {
-  const path = `${namespace}/${controllerKey(pod.metadata) ?? `Pod/${pod.metadata.name}`}`;
+  const path = `${namespace}/${podOwnerKey(pod.metadata)}`;
   const warn = (message: string, hint: string): readonly Problem[] => [
     { code: 'bridge-stays', severity: 'warning', path, message, hint: `${hint}: ${noRestart}` },
   ];
@@ -48,6 +49,31 @@ export function stayingBridge(pod: Pod, { namespace, image, nowMs }: Move, obsta
 }
 
 const noRestart = 'the kubelet does not restart a second proxy that crashes';
+
+/** A warning if the kernel may give the status port of the next bridge to an outgoing connection. An init container can also set that range, unseen. */
+export function portRisks(pod: Pod, namespace: string): readonly Problem[] {
+  const { status: port } = newBridgePorts(pod, nextBridgeName(pod));
+  const includesPort = (sysctl: string): boolean => includes(sysctlOf(pod, `net.ipv4.${sysctl}`), port);
+  if (!includesPort('ip_local_port_range') || includesPort('ip_local_reserved_ports')) return [];
+  const message = `net.ipv4.ip_local_port_range includes port ${port}, which the second proxy needs. If a connection has that port, an upgrade fails and a rollback can lose requests`;
+  const hint = 'add 15000-15299 to the sysctl net.ipv4.ip_local_reserved_ports of new pods; repeat a move that fails';
+  return [
+    { code: 'port-in-range', severity: 'warning', path: `${namespace}/${podOwnerKey(pod.metadata)}`, message, hint },
+  ];
+}
+
+/** Kubernetes also accepts slashes in the name. */
+function sysctlOf({ spec }: Pod, name: string): string {
+  return spec.securityContext?.sysctls?.find((each) => each.name.replaceAll('/', '.') === name)?.value ?? '';
+}
+
+/** @param ranges such as `1024 65535` or `8080,15000-15299` */
+function includes(ranges: string, port: number): boolean {
+  return ranges.split(',').some((range) => {
+    const [first = 0, last = first] = range.match(/\d+/g)?.map(Number) ?? [];
+    return first <= port && port <= last;
+  });
+}
 
 /** A bridge stays in the pod's spec after its end, and the API server creates no pod with an ephemeral container. */
 export function backupRisks({ metadata, spec: { volumes = [] } }: Pod): readonly Problem[] {

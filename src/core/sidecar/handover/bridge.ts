@@ -5,8 +5,8 @@ import { pick } from '../../std/pick.ts';
 import { parseQuantity } from '../../std/quantity.ts';
 import { drainDeadlineMs } from '../proxy/index.ts';
 import { drainDurationOf, staySeconds } from './bridge-drain.ts';
-import { type BridgePorts, newBridgePorts } from './bridge-ports.ts';
-import { bridgePrefix, bridgesOf, type Container, type Pod, proxyOf, runningBridges, type Variable } from './pod.ts';
+import { type BridgePorts, newBridgePorts, nextBridgeName } from './bridge-ports.ts';
+import { bridgesOf, type Container, type Pod, proxyOf, runningBridges, type Variable } from './pod.ts';
 import { variableOf } from './variables.ts';
 
 /** A bridge does not mount this. Istio's agent would find its own SDS socket there, and use or delete it as a credential socket. */
@@ -60,7 +60,7 @@ export function bridgeFor(pod: Pod, injected: Pod): Container {
   const own = proxyOf(pod);
   const wanted = proxyOf(injected);
   if (own === undefined || wanted === undefined) throw new Error('a bridge needs a pod with a proxy');
-  const name = nextName(pod);
+  const name = nextBridgeName(pod);
   const spare = spareVolume(pod, own);
   const ports = newBridgePorts(pod, name);
   return {
@@ -118,14 +118,6 @@ function hasSocketsIn(bridges: readonly Container[], volume: string | undefined)
   return bridges.some((each) =>
     each.volumeMounts?.some(({ name, mountPath }) => name === volume && writtenPaths.includes(mountPath)),
   );
-}
-
-function nextName({ spec, status }: Pod): string {
-  const known = [...(spec.ephemeralContainers ?? []), ...(status?.ephemeralContainerStatuses ?? [])].filter(
-    ({ name }) => name.startsWith(bridgePrefix),
-  );
-  const numbers = known.map(({ name }) => Number(name.slice(bridgePrefix.length)));
-  return `${bridgePrefix}${Math.max(0, ...numbers) + 1}`;
 }
 
 interface Proxies {

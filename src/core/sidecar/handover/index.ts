@@ -2,7 +2,7 @@
 export { type MoverPolicyOptions, moverPolicy } from './admission-policy.ts';
 export { bridgeFor, startKey, startVariable } from './bridge.ts';
 export { type BridgePorts, bridgePorts } from './bridge-ports.ts';
-export { backupRisks, bridgeRisks, stayingBridge } from './bridge-risks.ts';
+export { backupRisks, bridgeRisks, portRisks, stayingBridge } from './bridge-risks.ts';
 export {
   type Buffers,
   buffersDuringRequest,

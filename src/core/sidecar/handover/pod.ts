@@ -28,15 +28,9 @@ interface PodMetadata {
   readonly generateName?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
-  readonly ownerReferences?: readonly OwnerReference[];
+  readonly ownerReferences?: readonly { readonly kind: string; readonly name: string; readonly controller?: boolean }[];
   readonly creationTimestamp?: string;
   readonly deletionTimestamp?: string;
-}
-
-interface OwnerReference {
-  readonly kind: string;
-  readonly name: string;
-  readonly controller?: boolean;
 }
 
 export interface PodSpec {
@@ -53,6 +47,7 @@ export interface PodSpec {
   }[];
   readonly readinessGates?: readonly { readonly conditionType: string }[];
   readonly hostAliases?: readonly { readonly hostnames?: readonly string[] }[];
+  readonly securityContext?: { readonly sysctls?: readonly { readonly name: string; readonly value: string }[] };
   readonly subdomain?: string;
   readonly nodeName?: string;
   readonly restartPolicy?: string;
