@@ -129,6 +129,7 @@ export class Daemon {
       log('info', `now ${next.phase.at}`, 'revision' in next.phase ? { revision: next.phase.revision } : {});
       this.#lastMessage = '';
     }
+    if (input.kind === 'ready') this.#lastMessage = ''; // the next crash is logged too
     if (next.requested !== this.#state.requested) this.#downloads.abort();
     this.#state = next;
     for (const effect of effects) this.#effects.add(() => this.#perform(effect));
@@ -178,7 +179,7 @@ export class Daemon {
 
   /** An invalid tag is read every few seconds. */
   #logOnce({ level, message }: Extract<HostEffect, { kind: 'log' }>): void {
-    if (level === 'error' || message !== this.#lastMessage) this.#context.log(level, message);
+    if (message !== this.#lastMessage) this.#context.log(level, message);
     this.#lastMessage = message;
   }
 

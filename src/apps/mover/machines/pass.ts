@@ -5,6 +5,7 @@ import type { HostReport } from '../../../core/vm/host/index.ts';
 import {
   type BrokenMachines,
   type CloudMachine,
+  type CrashTimes,
   decideUpdates,
   entryFinder,
   groupOf,
@@ -12,6 +13,7 @@ import {
   isUpdating,
   type Machine,
   machineWaves,
+  markCrashing,
   rememberBroken,
   rememberStarts,
   revisionOf,
@@ -50,6 +52,7 @@ export interface PassMemory {
   readonly rejected: Set<string>;
   starts?: Starts;
   broken?: BrokenMachines;
+  crashes?: CrashTimes;
 }
 
 /** After a rejection, another machine goes first. After a time-out, the same one does: two writes could exceed `maxUnavailable`. */
@@ -76,7 +79,7 @@ export async function runPass(
   const { rejected, starts = new Map() } = memory;
   const rules = { ...(await context.readRules()), lastStartMs: startFinder(starts) };
   const turns = new Map(Array.from(rejected, (id, i) => [id, i + 1]));
-  const observed = await observeMachines(context, rules, context.nowMs());
+  const observed = await observeMachines(context, rules, context.nowMs(), memory);
   const machines = observed.map((each) => ({ ...each, rejection: turns.get(each.id) }));
   const observedMs = context.nowMs();
   memory.broken = rememberBroken(memory.broken, machines, rules.targetOf);
@@ -115,6 +118,7 @@ export async function observeMachines(
   sources: Sources,
   rules: UpdateRules,
   nowMs: number,
+  memory: Pick<PassMemory, 'crashes'> = {},
 ): Promise<readonly Machine[]> {
   const { cloud, readEntries, readReport, readConfiguration } = sources;
   const machines = await cloud.list();
@@ -131,7 +135,9 @@ export async function observeMachines(
     report: each.report ?? more.get(each.id),
     isHealthy: isHealthy(each),
   }));
-  return withLost(observed, entries, rules, configurations);
+  const marked = markCrashing(observed, rules, nowMs, memory.crashes);
+  memory.crashes = marked.times;
+  return withLost(marked.machines, entries, rules, configurations);
 }
 
 /** Whether a machine uses no istiod, or another one than its tag says. It may be pinned, or have failed with a tag that the mover has not set. */

@@ -22,7 +22,7 @@ export class ProxyHistory {
     return isDue;
   }
 
-  /** Only crashes of the revision that serves count. Others make a change fail. */
+  /** Only crashes of the revision that serves count. A crash of the new revision during a change fails that change. */
   record(input: HostInput, serving: string | undefined, nowMs: number): void {
     this.#crashes = this.#recent(serving, nowMs);
     if (input.kind === 'exited' && input.isCrash === true && input.revision === serving)

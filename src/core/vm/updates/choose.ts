@@ -1,16 +1,7 @@
 // Chooses the machines of one workload group whose updates begin now.
 import { chooseFirstRevisions, isNew, isStarting, isTargetProven, mayBeLaunching } from './first-revision.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
-import {
-  isCrashing,
-  isOverdue,
-  isUpdating,
-  type Machine,
-  revisionOf,
-  rollbackTest,
-  updateOf,
-  updateStartOf,
-} from './machine.ts';
+import { isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf, updateStartOf } from './machine.ts';
 import {
   crashProblem,
   limitProblems,
@@ -30,10 +21,10 @@ export interface Choice {
 
 export function chooseMachines(group: Group): Choice {
   const { machines, target, isPaused } = group;
-  const failed = failedMachines(group);
-  const isStopped = hasTooManyFailures(group, failed);
   const pending = machines.filter((each) => needsUpdate(each, target));
   const returning = pending.filter(rollbackTest(target, group.fleet));
+  const failed = failedMachines(group, returning.length > 0);
+  const isStopped = hasTooManyFailures(group, failed);
   // The labels of a machine without an entry are not known, so the whole group waits.
   const lost = returning.length > 0 ? [] : lostProblems(group, pending);
   const back = isPaused ? [] : returning;
@@ -54,11 +45,10 @@ export function chooseMachines(group: Group): Choice {
   };
 }
 
-function failedMachines(group: Group): readonly Machine[] {
-  const { machines, target } = group;
-  const present = machines.filter(
-    (each) => (revisionOf(each) === target && hasFailedUpgrade(each)) || isCrashing(each, target),
-  );
+/** Crashes do not count in a rollback: a machine that has never left the old revision looks like one that was upgraded to it. */
+function failedMachines(group: Group, isRollback: boolean): readonly Machine[] {
+  const hasFailed = (each: Machine): boolean => hasFailedUpgrade(each) || (each.isCrashing === true && !isRollback);
+  const present = group.machines.filter((each) => revisionOf(each) === group.target && hasFailed(each));
   return [...present, ...removedIn(group, 'upgrade')];
 }
 

@@ -1,23 +1,57 @@
 // Finds machines whose proxy keeps crashing after an upgrade. Their WorkloadEntries look healthy between the crashes.
 import { dayMs } from '../../std/duration.ts';
 import { rolloutStartMs, sortMachines, type UpdateRules } from './decide.ts';
-import { type CloudMachine, groupOf, isUpdating, isUpgradedTo, namespaceOf, revisionOf } from './machine.ts';
+import { type CloudMachine, groupOf, isUpdating, type Machine, namespaceOf, revisionOf, tagKeys } from './machine.ts';
 
 const watchedPerGroup = 10;
+const rememberedMs = 60 * 60_000;
 
-/** The first upgraded machines of each group. The mover asks them until the group is finished, and until a day after its spread. */
+/** The first upgraded machines of each group. There are none once the group is upgraded and its spread has been over for a day. */
 export function watchedMachines(
   machines: readonly CloudMachine[],
   rules: UpdateRules,
   nowMs: number,
 ): readonly CloudMachine[] {
+  const { spreadMs, stopAfterFailures } = rules.mover.machines;
   return [...Map.groupBy(machines, groupOf).values()].flatMap((group) => {
-    const namespace = group[0] && namespaceOf(group[0]);
-    const target = namespace && rules.targetOf(namespace);
+    const target = group[0] && targetOf(group[0], rules);
     if (target === undefined) return [];
-    const endMs = (rolloutStartMs(group, target, nowMs) ?? Number.NEGATIVE_INFINITY) + rules.mover.machines.spreadMs;
+    const endMs = (rolloutStartMs(group, target, nowMs) ?? Number.NEGATIVE_INFINITY) + spreadMs;
     if (nowMs > endMs + dayMs && group.every((each) => revisionOf(each) === target)) return [];
     const upgraded = group.filter((each) => isUpgradedTo(target, each) && !isUpdating(each));
-    return sortMachines(upgraded, rules).slice(0, watchedPerGroup);
+    return sortMachines(upgraded, rules).slice(0, Math.max(watchedPerGroup, stopAfterFailures));
   });
+}
+
+/** When each machine last reported repeated crashes, by its ID and revision. */
+export type CrashTimes = ReadonlyMap<string, number>;
+
+/** Sets `isCrashing`. A machine that does not answer keeps its state for an hour, because one missed report would otherwise let a stopped group continue. */
+export function markCrashing(observed: readonly Machine[], rules: UpdateRules, nowMs: number, last?: CrashTimes) {
+  const times = new Map<string, number>();
+  const machines = observed.map((machine): Machine => {
+    const key = `${machine.id} ${revisionOf(machine)}`;
+    const seenMs = hasCrashed(machine) ? nowMs : machine.report === undefined && last?.get(key);
+    if (typeof seenMs !== 'number' || nowMs - seenMs >= rememberedMs) return machine;
+    if (!isUpgradedTo(targetOf(machine, rules), machine)) return machine;
+    times.set(key, seenMs);
+    return { ...machine, isCrashing: true };
+  });
+  return { machines, times };
+}
+
+/** A single crash does not count, because the revision may not be its cause. */
+function hasCrashed(machine: Machine): boolean {
+  const { serving, crashes = 0 } = machine.report ?? {};
+  return serving === revisionOf(machine) && crashes >= 2;
+}
+
+/** Whether the mover has given the machine this revision, and not in a rollback. */
+function isUpgradedTo(target: string | undefined, machine: CloudMachine): boolean {
+  return revisionOf(machine) === target && (machine.tags[tagKeys.previous] ?? '') !== '';
+}
+
+function targetOf(machine: CloudMachine, rules: UpdateRules): string | undefined {
+  const namespace = namespaceOf(machine);
+  return namespace && rules.targetOf(namespace);
 }

@@ -24,10 +24,6 @@ const tagged = (revision: string, minutes?: number) => ({
   [tagKeys.updating]: minutes === undefined ? '' : new Date(nowMs - minutes * 60_000).toISOString(),
 });
 const failed = { revision: '1-2', because: 'no roots' };
-const crashed = (crashes: number, previous: string) => ({
-  tags: { ...tagged('1-2'), [tagKeys.previous]: previous },
-  report: { isIdle: true, serving: '1-2', crashes },
-});
 /** The target is 1-2. */
 const states = {
   old: {},
@@ -71,9 +67,7 @@ const states = {
   retrying: { tags: tagged('1-2', 1), report: { isIdle: false, failed } },
   unserved: { tags: tagged('1-2', 1), report: { isIdle: false, serving: '1-1', failed } },
   pinned: { tags: tagged('1-2', 1), report: { isIdle: true, pinned: '1-1' } },
-  crashedOnce: crashed(1, '1-1'),
-  crashing: crashed(2, '1-1'),
-  crashingBack: crashed(2, ''),
+  crashing: { tags: tagged('1-2'), isCrashing: true },
   named: { tags: tagged('1-2-rc1') },
   upgraded: { tags: { ...tagged('canary'), [tagKeys.previous]: '1-2' } },
   reused: { tags: { ...tagged('1-1'), [tagKeys.previous]: '1-2' } },
@@ -115,11 +109,9 @@ const cases: readonly (readonly [
   ['a machine that the update broke counts', ['broken', 'old'], {}, '', 'machine-stuck,group-limit'],
   ['a finished update does not count', ['arrived', 'old'], {}, '1', ''],
   ['a pinned machine does not count', ['pinned', 'old'], {}, '1', 'machine-stuck'],
-  ['single crashes do not count', ['crashedOnce', 'crashedOnce', 'old'], {}, '2', ''],
   ['one machine that keeps crashing is reported', ['crashing', 'old'], {}, '1', 'machine-stuck'],
   ['it counts as failed', ['crashing', 'failed', 'old'], {}, '', `group-stopped,${bothStuck}`],
-  ['crashes do not stop a rollback', ['crashing', 'crashing', 'ahead'], {}, '2', `group-stopped,${bothStuck}`],
-  ['crashes after a rollback do not count', ['crashingBack', 'crashingBack', 'old'], {}, '2', ''],
+  ['crashes do not stop a rollback', ['crashing', 'crashing', 'ahead'], {}, '2', bothStuck],
   ['one failure does not stop the group', ['failed', 'old'], {}, '1', 'machine-stuck'],
   [
     'two failures stop only their group',

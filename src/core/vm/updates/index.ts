@@ -1,5 +1,5 @@
 // Public API of updates: which virtual machines get another revision next.
-export { watchedMachines } from './crashing.ts';
+export { type CrashTimes, markCrashing, watchedMachines } from './crashing.ts';
 export { type Decision, decideUpdates, type TagChange, type UpdateRules } from './decide.ts';
 export { type Forecast, forecastUpdates } from './forecast.ts';
 export {

@@ -40,6 +40,8 @@ export interface Machine extends CloudMachine {
   readonly rejection?: number | undefined;
   /** Istio's configuration that would not apply to the machine with the revision of its namespace. */
   readonly lost?: readonly Problem[];
+  /** Whether its proxy keeps crashing after its upgrade to the revision of its namespace. */
+  readonly isCrashing?: boolean;
   /** Undefined if the machine was not asked, or does not answer. */
   readonly report?: HostReport | undefined;
 }
@@ -112,17 +114,6 @@ export function presentRevision(machine: Reporting): string {
   const { serving, downloadError } = machine.report ?? {};
   const isOnItsWay = updateOf(machine) === 'running' && downloadError === undefined;
   return (isOnItsWay ? undefined : serving) ?? revisionOf(machine);
-}
-
-/** Whether the mover has given the machine this revision, and not in a rollback. */
-export function isUpgradedTo(target: string, machine: CloudMachine): boolean {
-  return revisionOf(machine) === target && (machine.tags[tagKeys.previous] ?? '') !== '';
-}
-
-/** One crash can have any cause. */
-export function isCrashing(machine: Reporting, target: string): boolean {
-  const { serving, crashes = 0 } = machine.report ?? {};
-  return isUpgradedTo(target, machine) && serving === target && crashes >= 2;
 }
 
 /** Undefined if the tag of the group is invalid. */

@@ -2,16 +2,7 @@
 import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
-import {
-  isCrashing,
-  isOverdue,
-  isUpdating,
-  type Machine,
-  revisionOf,
-  tagKeys,
-  type UpdateState,
-  updateOf,
-} from './machine.ts';
+import { isOverdue, isUpdating, type Machine, revisionOf, tagKeys, type UpdateState, updateOf } from './machine.ts';
 import { removedIn } from './removed.ts';
 import { hasFailedRollback } from './retry.ts';
 
@@ -42,7 +33,7 @@ export function machineProblem(machine: Machine, { name, nowMs, target }: Group)
 }
 
 export function crashProblem(machine: Machine, { name, target }: Group): UpdateProblem | undefined {
-  if (!isCrashing(machine, target)) return undefined;
+  if (machine.isCrashing !== true) return undefined;
   // Without the number, so that the log has this problem once.
   const message = `the proxy of ${machine.id} has crashed repeatedly in the last hour, after its update to ${target}`;
   const hint = "read the proxy's log on the machine; if the revision is the cause, go back in rollouts.yml";
