@@ -77,6 +77,13 @@ test('an agent that hangs does not delay the recovery from a crash of its bridge
   assert.equal(timesMs.get('recover'), 45_000);
 });
 
+test('a move says what to do if the agent of its bridge keeps hanging', async () => {
+  await assert.rejects(
+    moveWith(new SimulatedPod(), () => 'hangs', {}),
+    /cannot end the second proxy.*replace the pod/,
+  );
+});
+
 test('a rescue waits for connections while the agent of its bridge starts', async () => {
   const agent: Agent = (nowMs) => (nowMs < 9000 ? 503 : 200);
   const { timesMs } = await moveWith(new SimulatedPod({ active: 1 }), agent, { isRescue: true, unreadyAtMs: 0 });
@@ -89,6 +96,8 @@ for (const [what, agent, expected] of [
   ['has no status port', answersUntil(0), /^done/],
   ['gets ready long after its Envoy', (nowMs: number) => (nowMs < 25_000 ? 503 : 200), /^stays/],
   ['never gets ready', () => 503, /^done/],
+  ['hangs for half a minute', (nowMs: number) => (nowMs < 30_000 ? 'hangs' : 200), /^stays/],
+  ['hangs for a minute', (nowMs: number) => (nowMs < 60_000 ? 'hangs' : 200), /^done/],
   ['is silent, and then never gets ready', (nowMs: number) => (nowMs < 4000 ? undefined : 503), /^done/],
 ] as const)
   test(`the rescue of a pod whose proxy should not restart, with an agent that ${what}`, async (t) => {

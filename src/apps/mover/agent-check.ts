@@ -16,7 +16,7 @@ const longestLagMs = 30_000;
 interface Failures {
   readonly count: number;
   readonly defect?: string | undefined;
-  /** The agent gets no more requests, because each would delay the move until it times out. */
+  /** The agent gets no further requests, because each would delay the move until it times out. */
   readonly hangs?: boolean;
 }
 
@@ -26,16 +26,27 @@ export class AgentCheck {
   /** By the name of the bridge. */
   readonly #failures = new Map<string, Failures>();
   #isStarting = false;
+  #hasRetried = false;
 
   constructor(ports: PodPorts, { isRescue = false }: PodMove) {
     this.#ports = ports;
     this.#isRescue = isRescue;
   }
 
-  /** The result of the last check. An agent is `starting` for at most `longestLagMs`. */
-  get state(): 'fine' | 'starting' | 'failed' {
-    if ([...this.#failures.values()].some(({ defect }) => defect !== undefined)) return 'failed';
-    return this.#isStarting ? 'starting' : 'fine';
+  /**
+   * Whether the pod can stay on its bridge. `later`: the next check may tell. That is so while the agent starts, for at most `longestLagMs`,
+   * and once if it has hung, because it gets one more request.
+   */
+  mayStay(): boolean | 'later' {
+    const hung = this.#hasRetried ? [] : [...this.#failures].filter(([, { hangs }]) => hangs);
+    for (const [name, failures] of hung) this.#failures.set(name, { ...failures, hangs: false });
+    this.#hasRetried ||= hung.length > 0;
+    if (this.#hasFailed()) return hung.length > 0 && 'later';
+    return this.#isStarting ? 'later' : true;
+  }
+
+  #hasFailed(): boolean {
+    return [...this.#failures.values()].some(({ defect }) => defect !== undefined);
   }
 
   /**
@@ -51,7 +62,7 @@ export class AgentCheck {
       }),
     );
     if (!this.#isRescue) return { own, bridges: checked };
-    return { own: this.state === 'failed' && areProbesFailing(own) ? { ...own, isServing: false } : own, bridges };
+    return { own: this.#hasFailed() && areProbesFailing(own) ? { ...own, isServing: false } : own, bridges };
   }
 
   async #ask(pod: Pod, bridge: ProxyFacts): Promise<ProxyFacts> {

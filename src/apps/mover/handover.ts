@@ -169,9 +169,10 @@ export class Handover {
   /** The pod must not stay on a bridge whose agent has failed, or may never get ready. */
   async #askGate(pod: Pod): Promise<Permission> {
     const permission = await this.#context.gate.enter(pod, this.#move.isRescue);
-    const { agent } = this.#watch;
-    if (!('because' in permission) || agent === 'fine') return permission;
-    return agent === 'failed' ? { kind: 'now' } : { kind: 'later', until: 'the agent of the new proxy is ready' };
+    if (!('because' in permission)) return permission;
+    const mayStay = this.#watch.mayStay();
+    if (mayStay === 'later') return { kind: 'later', until: 'the agent of the new proxy is ready' };
+    return mayStay ? permission : { kind: 'now' };
   }
 }
 

@@ -37,15 +37,15 @@ export type Outcome =
       /** Whether the pod has another proxy than it was created with. */
       readonly canGoBack: boolean;
     }
-  /** The pod has completed, was deleted, or has failed before its first move. */
+  /** The pod has completed, was deleted, or has failed before its move. */
   | { readonly kind: 'gone' }
   /** A later call moves the pod. */
   | { readonly kind: 'taken-over' };
 
-/** For a pod that has ended or was deleted. If it has failed after a move has begun, the new proxy may be the reason, so other pods must not follow. */
+/** For a pod that has ended or was deleted. If it has failed during a move, the new proxy may be the reason, so other pods must not follow. */
 export function outcomeOfEnd(pod: Pod | undefined): Outcome {
   const hasFailed = pod?.status?.phase === 'Failed' && pod.metadata.deletionTimestamp === undefined;
-  return hasFailed && recordOf(pod) !== undefined
+  return hasFailed && recordOf(pod)?.call !== undefined
     ? { kind: 'stopped', because: 'the pod has failed during its move', isFinal: true }
     : { kind: 'gone' };
 }

@@ -62,7 +62,11 @@ test('a pod near its deadline is skipped when its turn comes, but one that has e
 });
 
 test('a pod that has failed before its turn does not stop the others of its workload', async () => {
-  const pods = ['first', 'second'].map((name) => ({ ...replica(name, 'job'), status: { phase: 'Failed' } }));
+  const movedEarlier = { revision: 'c', image: 'c' };
+  const pods = ['first', 'second'].map((name) => ({
+    ...replica(name, 'job', movedEarlier),
+    status: { phase: 'Failed' },
+  }));
   const send: Cluster['send'] = () => Promise.resolve({ status: 200, body: pods[0] });
   assert.deepEqual(await resultsOf(send, pods), ['first: gone', 'second: gone']);
 });

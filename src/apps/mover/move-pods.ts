@@ -4,7 +4,7 @@ import { hasRunningBridge, isOver, type Pod, type Step } from '../../core/sideca
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { podOwnerKey } from '../../core/workload/index.ts';
 import { pause } from './handover.ts';
-import { type MoveContext, type Outcome, outcomeOfEnd, type PodMove } from './move-context.ts';
+import { type MoveContext, type Outcome, type PodMove } from './move-context.ts';
 import { movePod } from './move-pod.ts';
 import { PodClient } from './pod-client.ts';
 import { readReplicaRefusal } from './readiness.ts';
@@ -93,13 +93,12 @@ async function moveOne(context: MoveContext, { pod, move }: PodToMove, options: 
   return await movePod(context, { ...move, uid: pod.metadata.uid }, (step) => options.onStep(move.name, step));
 }
 
-/** The pod may have waited long since it was prepared. One that has completed or was deleted meanwhile is not refused. */
+/** The pod may have waited long since it was prepared. One that has ended or was deleted meanwhile is not refused. */
 async function readLateRefusal(context: MoveContext, { pod, move }: PodToMove) {
   const refusal = await readControllerRefusal(context.cluster, pod, move, context.nowMs());
   if (refusal === undefined) return undefined;
   const present = await new PodClient(context, { ...move, uid: pod.metadata.uid }).read();
-  const hasEnded = present === undefined || isOver(present);
-  return hasEnded && outcomeOfEnd(present).kind === 'gone' ? undefined : refusal;
+  return present === undefined || isOver(present) ? undefined : refusal;
 }
 
 /** Adds an unexpected error to `bugs`. */

@@ -50,9 +50,9 @@ export class PodWatch {
     return { ...seen, failure: this.#failed ?? unexpectedEnd(pod, call) };
   }
 
-  /** A bridge can keep the pod ready only if its agent is fine. */
-  get agent(): AgentCheck['state'] {
-    return this.#agents.state;
+  /** A bridge can keep the pod ready only if its agent works. */
+  mayStay(): boolean | 'later' {
+    return this.#agents.mayStay();
   }
 
   fail(because: string): void {

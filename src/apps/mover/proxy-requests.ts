@@ -97,7 +97,9 @@ async function endBridge(client: Pick<PodClient, 'request'>, { status, admin }: 
   await client.request('POST', status, '/quitquitquit').catch(async (error: unknown) => {
     // An agent without its status port ends when its Envoy ends. A hanging agent does not, so its Envoy has to stay:
     // later moves would take a container without Envoy for a bridge that is starting.
-    if (!(error instanceof TransientError) || error.hasTimedOut) throw error;
+    if (!(error instanceof TransientError)) throw error;
+    const message = `cannot end the second proxy, because its agent does not answer on port ${status}. If that happens again, replace the pod`;
+    if (error.hasTimedOut) throw new TransientError(message, { cause: error, hasTimedOut: true });
     await client.request('POST', admin, '/quitquitquit');
   });
 }

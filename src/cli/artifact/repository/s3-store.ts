@@ -78,7 +78,7 @@ function statusOf(error: unknown): number | undefined {
 const hints: Readonly<Record<number, { readonly hint: string }>> = {
   301: { hint: 'set AWS_REGION to the region of the bucket' },
   403: {
-    hint: 'allow s3:GetObject, s3:PutObject and s3:ListBucket; without the last, S3 answers 403 for missing files',
+    hint: 'allow s3:GetObject, s3:PutObject and s3:ListBucket; without s3:ListBucket, S3 returns 403 for missing files',
   },
 };
 

@@ -50,7 +50,7 @@ export function stayingBridge(pod: Pod, { namespace, image, nowMs }: Move, obsta
 
 const noRestart = 'the kubelet does not restart a second proxy that crashes';
 
-/** A warning if the kernel may give the status port of the next bridge to an outgoing connection. An init container can also set that range, unseen. */
+/** A warning if the kernel may give the status port of the next bridge to an outgoing connection. It does not detect a range that an init container sets. */
 export function portRisks(pod: Pod, namespace: string): readonly Problem[] {
   const { status: port } = newBridgePorts(pod, nextBridgeName(pod));
   const includesPort = (sysctl: string): boolean => includes(sysctlOf(pod, `net.ipv4.${sysctl}`), port);
