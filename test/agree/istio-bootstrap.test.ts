@@ -153,15 +153,18 @@ function compare(theirs: Result, mine: Result): string | undefined {
     ...differences(mine.grpc, withoutKnownDifferences(theirs.grpc), 'grpc'),
     ...differences(
       withoutKnownDifferences(mine.bootstrap),
-      withoutKnownDifferences(withExactPath(theirs.bootstrap)),
+      withoutKnownDifferences(withProtections(theirs.bootstrap)),
       'bootstrap',
     ),
   ];
   return found.length === 0 ? undefined : found.join('\n');
 }
 
-function withExactPath(bootstrap: unknown): unknown {
-  return JSON.parse(JSON.stringify(bootstrap).replaceAll('"prefix":"/stats/prometheus"', '"path":"/stats/prometheus"'));
+/** Adds the exact path of the metrics, and the limits of the cluster `agent`. */
+function withProtections(bootstrap: unknown): unknown {
+  const limits = '"circuit_breakers":{"thresholds":[{"max_connections":32,"max_pending_requests":2048}]}';
+  const text = JSON.stringify(bootstrap).replaceAll('"prefix":"/stats/prometheus"', '"path":"/stats/prometheus"');
+  return JSON.parse(text.replace('{"name":"agent",', `{"name":"agent",${limits},`));
 }
 
 /** The paths with different values, each with both values. */

@@ -34,7 +34,7 @@ export class AgentCheck {
   }
 
   /**
-   * Whether the pod can stay on its bridge. `later`: the next check may tell. That is so while the agent starts, for at most `longestLagMs`,
+   * Whether the pod can stay on its bridge. `later`: ask again after the next check. That is the answer while the agent starts, for at most `longestLagMs`,
    * and once if it has hung, because it gets one more request.
    */
   mayStay(): boolean | 'later' {

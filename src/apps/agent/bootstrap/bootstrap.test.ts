@@ -8,6 +8,8 @@ const generatedPath = '/etc/p/envoy-rev.json';
 const istio = './var/lib/istio/envoy/envoy_bootstrap_tmpl.json';
 const env = { PROXY_CONFIG: '{"configPath":"/etc/p"}', POD_NAME: 'a', POD_NAMESPACE: 'shop' };
 
+const cluster = (more: string): string => `[{ "name": "agent", "type": "STATIC", ${more} }, { "name": "other" }]`;
+
 const rows: readonly (readonly [
   what: string,
   given: {
@@ -20,6 +22,18 @@ const rows: readonly (readonly [
 ])[] = [
   ["Fairway's own bootstrap", {}, generatedPath, /"id": "sidecar~10\.0\.0\.7~a\.shop~shop\.svc\.cluster\.local"/],
   ["Istio's template, if it exists", { files: { [istio]: 'istio {{ .nodeID }}' } }, generatedPath, /^istio sidecar~/],
+  [
+    'a limit for its connections to the agent',
+    { files: { [istio]: cluster('"lb_policy": "ROUND_ROBIN"') } },
+    generatedPath,
+    /^\[\{"circuit_breakers": .*"max_connections":32.*, "name": "agent"/,
+  ],
+  [
+    "a template's own limit for these connections",
+    { files: { [istio]: cluster('"circuit_breakers": {}') } },
+    generatedPath,
+    /^\[\{ "name": "agent"/,
+  ],
   [
     'a template in a flag',
     { args: ['--templateFile=/t'], files: { '/t': 'flag', [istio]: 'i' } },

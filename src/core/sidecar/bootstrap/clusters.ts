@@ -7,6 +7,22 @@ import type { Keepalive, RemoteService, Tracer } from './services.ts';
 
 const identityFolder = './var/run/secrets/workload-spiffe-uds';
 
+/**
+ * A flood of Envoy's health port waits in Envoy. In the agent's accept queue, it would delay the kubelet's probes of the application.
+ * Envoy holds about as many requests as with its defaults, which are 1,024 each.
+ */
+const agentLimits = { thresholds: [{ max_connections: 32, max_pending_requests: 2048 }] };
+
+/** Adds these limits to the text of a bootstrap from Istio's template, unless its cluster has limits of its own. */
+export function withAgentLimits(bootstrap: string): string {
+  const cluster = /\{(?=\s*"name": "agent",\s*(?:"alt_stat_name": "agent;",\s*)?"type": "STATIC",)/.exec(bootstrap);
+  if (cluster === null) return bootstrap;
+  const [before, rest] = [bootstrap.slice(0, cluster.index), bootstrap.slice(cluster.index + 1)];
+  const [, fields = ''] = rest.split('"name":', 2);
+  if (/circuit_?breakers/i.test(fields)) return bootstrap;
+  return `${before}{"circuit_breakers": ${JSON.stringify(agentLimits)},${rest}`;
+}
+
 export function staticClusters(parameters: BootstrapParameters): JsonObject[] {
   const { family, config, node, filesSocket, services, selfDiscovery } = parameters;
   const socket = `${identityFolder}/${textAt(node.metadata, 'WORKLOAD_IDENTITY_SOCKET_FILE') ?? 'socket'}`;
@@ -14,7 +30,7 @@ export function staticClusters(parameters: BootstrapParameters): JsonObject[] {
     service === undefined ? [] : [remoteCluster(name, service, parameters)];
   return [
     local('prometheus_stats', socketAddress(family.localhost, config.adminPort)),
-    local('agent', socketAddress(family.localhost, config.statusPort)),
+    { ...local('agent', socketAddress(family.localhost, config.statusPort)), circuit_breakers: agentLimits },
     agentSocketCluster('sds-grpc', socket),
     ...(filesSocket === undefined ? [] : [agentSocketCluster('sds-files-grpc', filesSocket)]),
     xdsCluster(config.configPath),

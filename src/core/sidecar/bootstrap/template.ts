@@ -6,6 +6,7 @@ import { parseGoBool } from '../../std/go-bool.ts';
 import type { HostPort } from '../../std/host-port.ts';
 import { type JsonObject, type JsonValue, objectAt } from '../../std/json.ts';
 import { meshType } from '../mesh/index.ts';
+import { withAgentLimits } from './clusters.ts';
 import { withExactMetricsPath } from './listeners.ts';
 import { metadataType } from './metadata-type.ts';
 import type { BootstrapParameters } from './parameters.ts';
@@ -20,9 +21,8 @@ export function renderBootstrap(source: string, parameters: BootstrapParameters,
     toJSON: new GoFunction(['any'], undefined, ([value]) => goJson(value) ?? '{}'),
     env: new GoFunction(['string'], undefined, ([name]) => env[name as string] ?? ''),
   };
-  return withExactMetricsPath(
-    parseTemplate(source, { name: 'bootstrap', functions }).render(templateData(parameters, env)),
-  );
+  const rendered = parseTemplate(source, { name: 'bootstrap', functions }).render(templateData(parameters, env));
+  return withAgentLimits(withExactMetricsPath(rendered));
 }
 
 /** The variables of the template. Undefined ones are left out. */
