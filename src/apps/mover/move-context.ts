@@ -1,11 +1,5 @@
 // What the move of one pod needs, and how it can end.
-import {
-  type Destination,
-  type HandoverPolicy,
-  type Pod,
-  recordOf,
-  type Step,
-} from '../../core/sidecar/handover/index.ts';
+import type { Destination, HandoverPolicy, Pod, Step } from '../../core/sidecar/handover/index.ts';
 import type { Access, PodName } from './pod-client.ts';
 import type { ProvenProxies } from './proven-proxies.ts';
 import type { RestartGate } from './restart-gate.ts';
@@ -37,15 +31,15 @@ export type Outcome =
       /** Whether the pod has another proxy than it was created with. */
       readonly canGoBack: boolean;
     }
-  /** The pod has completed, was deleted, or has failed before its move. */
+  /** The pod has completed or was deleted during its move. */
   | { readonly kind: 'gone' }
   /** A later call moves the pod. */
   | { readonly kind: 'taken-over' };
 
-/** For a pod that has ended or was deleted. If it has failed during a move, the new proxy may be the reason, so other pods must not follow. */
+/** For a pod that has ended or was deleted. If it has failed, the new proxy may be the reason, so other pods must not follow. */
 export function outcomeOfEnd(pod: Pod | undefined): Outcome {
   const hasFailed = pod?.status?.phase === 'Failed' && pod.metadata.deletionTimestamp === undefined;
-  return hasFailed && recordOf(pod)?.call !== undefined
+  return hasFailed
     ? { kind: 'stopped', because: 'the pod has failed during its move', isFinal: true }
     : { kind: 'gone' };
 }

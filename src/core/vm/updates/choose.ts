@@ -23,7 +23,7 @@ export function chooseMachines(group: Group): Choice {
   const { machines, target, isPaused } = group;
   const pending = machines.filter((each) => needsUpdate(each, target));
   const returning = pending.filter(rollbackTest(target, group.fleet));
-  const failed = failedMachines(group, returning.length > 0);
+  const failed = failedMachines(group, pending.length > 0 && returning.length === 0);
   const isStopped = hasTooManyFailures(group, failed);
   // The labels of a machine without an entry are not known, so the whole group waits.
   const lost = returning.length > 0 ? [] : lostProblems(group, pending);
@@ -45,9 +45,9 @@ export function chooseMachines(group: Group): Choice {
   };
 }
 
-/** Crashes do not count in a rollback: a machine that has never left the old revision looks like one that was upgraded to it. */
-function failedMachines(group: Group, isRollback: boolean): readonly Machine[] {
-  const hasFailed = (each: Machine): boolean => hasFailedUpgrade(each) || (each.isCrashing === true && !isRollback);
+/** Crashes count only while upgrades are pending. In a rollback, a machine that has never left the old revision looks like one that was upgraded to it. */
+function failedMachines(group: Group, isUpgrading: boolean): readonly Machine[] {
+  const hasFailed = (each: Machine): boolean => hasFailedUpgrade(each) || (each.isCrashing === true && isUpgrading);
   const present = group.machines.filter((each) => revisionOf(each) === group.target && hasFailed(each));
   return [...present, ...removedIn(group, 'upgrade')];
 }

@@ -31,8 +31,9 @@ export function markCrashing(observed: readonly Machine[], rules: UpdateRules, n
   const times = new Map<string, number>();
   const machines = observed.map((machine): Machine => {
     const key = `${machine.id} ${revisionOf(machine)}`;
-    const seenMs = hasCrashed(machine) ? nowMs : machine.report === undefined && last?.get(key);
-    if (typeof seenMs !== 'number' || nowMs - seenMs >= rememberedMs) return machine;
+    const lastMs = machine.report === undefined ? last?.get(key) : undefined;
+    const seenMs = hasCrashed(machine) ? nowMs : lastMs;
+    if (seenMs === undefined || nowMs - seenMs >= rememberedMs) return machine;
     if (!isUpgradedTo(targetOf(machine, rules), machine)) return machine;
     times.set(key, seenMs);
     return { ...machine, isCrashing: true };

@@ -104,6 +104,7 @@ const cases: readonly (readonly [
   ['all at once gives a warning', many(2), limit('100%'), '0,1', 'group-limit'],
   ['only unhealthy machines begin if they use up the limit', ['old', 'down', 'down'], limit(2), '1,2', 'group-limit'],
   ['a rollback waits without a warning for a machine that changes its proxy', ['switching', 'ahead'], {}, '', ''],
+  ['an upgrade also waits without a warning for such a machine', ['switching', 'old'], {}, '', ''],
   ['a running update counts', ['running', 'old'], {}, '', ''],
   ['an update that is not confirmed counts', ['silent', 'old'], {}, '', 'machine-stuck'],
   ['a machine that the update broke counts', ['broken', 'old'], {}, '', 'machine-stuck,group-limit'],
@@ -111,6 +112,7 @@ const cases: readonly (readonly [
   ['a pinned machine does not count', ['pinned', 'old'], {}, '1', 'machine-stuck'],
   ['one machine that keeps crashing is reported', ['crashing', 'old'], {}, '1', 'machine-stuck'],
   ['it counts as failed', ['crashing', 'failed', 'old'], {}, '', `group-stopped,${bothStuck}`],
+  ['crashes do not stop a group without pending upgrades', ['crashing', 'crashing'], {}, '', bothStuck],
   ['crashes do not stop a rollback', ['crashing', 'crashing', 'ahead'], {}, '2', bothStuck],
   ['one failure does not stop the group', ['failed', 'old'], {}, '1', 'machine-stuck'],
   [

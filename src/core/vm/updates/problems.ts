@@ -91,10 +91,11 @@ export function limitProblems(group: Group, due: readonly Machine[]): readonly U
   const common = { code: 'group-limit', severity: 'warning', path } as const;
   if (machines.length > 1 && limitOf(group) >= machines.length)
     return [{ ...common, message: 'maxUnavailable lets all machines change at once', hint: 'lower it in fairway.yml' }];
-  const unhealthy = machines.filter(({ isHealthy }) => !isHealthy);
+  // A machine can be unhealthy for a moment during its update.
+  const unhealthy = machines.filter((each) => !each.isHealthy && updateOf(each) !== 'running');
   if (unhealthy.length < limitOf(group)) return [];
   const message = `updates wait, because machines without a healthy WorkloadEntry use up maxUnavailable: ${namesOf(unhealthy)}`;
-  // A machine can be unhealthy for a moment during its update.
+  // An update that has not ended has its own problem after 30 minutes.
   return [{ ...common, ...(unhealthy.some(isUpdating) ? {} : { stuckGroup: path }), message, hint: repairHint }];
 }
 
