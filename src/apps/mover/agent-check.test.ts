@@ -107,6 +107,15 @@ for (const [what, agent, expected] of [
     assert.match((await moveWith(pod, agent, { isRescue: true }, context)).text, expected);
   });
 
+test('the rescue of an unready pod does not ask a hanging agent again before the restart', async (t) => {
+  const pod = new SimulatedPod({ active: 1 });
+  const context = pod.context();
+  t.mock.method(context.gate, 'enter', () => Promise.resolve({ kind: 'never', because: 'it captures DNS' }));
+  const agent: Agent = (nowMs) => (nowMs < 75_000 ? 'hangs' : 200);
+  const { timesMs } = await moveWith(pod, agent, { isRescue: true, unreadyAtMs: 70_000 }, context);
+  assert.deepEqual([timesMs.get('restart'), pod.starts], [70_000, 2]);
+});
+
 test('a later upgrade keeps a bridge that passes the probes, even if it cannot reach its agent', async (t) => {
   const pod = new SimulatedPod();
   const context = pod.context();

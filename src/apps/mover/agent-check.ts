@@ -20,29 +20,28 @@ interface Failures {
   readonly hangs?: boolean;
 }
 
+export type AgentVerdict = 'works' | 'failed' | 'unknown';
+
 export class AgentCheck {
   readonly #ports: PodPorts;
   readonly #isRescue: boolean;
   /** By the name of the bridge. */
   readonly #failures = new Map<string, Failures>();
   #isStarting = false;
-  #hasRetried = false;
+  #mayRetry = true;
 
   constructor(ports: PodPorts, { isRescue = false }: PodMove) {
     this.#ports = ports;
     this.#isRescue = isRescue;
   }
 
-  /**
-   * Whether the pod can stay on its bridge. `later`: ask again after the next check. That is the answer while the agent starts, for at most `longestLagMs`,
-   * and once if it has hung, because it gets one more request.
-   */
-  mayStay(): boolean | 'later' {
-    const hung = this.#hasRetried ? [] : [...this.#failures].filter(([, { hangs }]) => hangs);
+  /** Returns `unknown` while the agent starts, for at most `longestLagMs`. It also does so once after a time-out, and the next check then retries the request. */
+  judge(): AgentVerdict {
+    if (!this.#hasFailed()) return this.#isStarting ? 'unknown' : 'works';
+    const hung = this.#mayRetry ? [...this.#failures].filter(([, { hangs }]) => hangs) : [];
     for (const [name, failures] of hung) this.#failures.set(name, { ...failures, hangs: false });
-    this.#hasRetried ||= hung.length > 0;
-    if (this.#hasFailed()) return hung.length > 0 && 'later';
-    return this.#isStarting ? 'later' : true;
+    this.#mayRetry = false;
+    return hung.length > 0 ? 'unknown' : 'failed';
   }
 
   #hasFailed(): boolean {
@@ -62,7 +61,10 @@ export class AgentCheck {
       }),
     );
     if (!this.#isRescue) return { own, bridges: checked };
-    return { own: this.#hasFailed() && areProbesFailing(own) ? { ...own, isServing: false } : own, bridges };
+    if (!this.#hasFailed() || !areProbesFailing(own)) return { own, bridges };
+    // The kubelet confirms the failure, and a retry would prolong the outage.
+    this.#mayRetry = false;
+    return { own: { ...own, isServing: false }, bridges };
   }
 
   async #ask(pod: Pod, bridge: ProxyFacts): Promise<ProxyFacts> {

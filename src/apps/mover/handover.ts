@@ -37,6 +37,8 @@ export class Handover {
   /** The last step, if it has failed, and the pod as it was before that step. */
   #failed: { readonly step: Step; readonly pod: Pod } | undefined;
   #trialMs: number | undefined;
+  /** A pod that has failed before this call began says nothing about the destination. */
+  #wasRunning = false;
   #wasClosed = false;
   #hasReachedRestart = false;
 
@@ -54,7 +56,8 @@ export class Handover {
   async advance(onStep: (step: Step) => void): Promise<Outcome | undefined> {
     const { gate } = this.#context;
     const pod = await this.#pod.read();
-    if (pod === undefined || isOver(pod)) return outcomeOfEnd(pod);
+    if (pod === undefined || isOver(pod)) return this.#wasRunning ? outcomeOfEnd(pod) : { kind: 'gone' };
+    this.#wasRunning = true;
     // The application of a Job ends its proxy with one request, which is lost during the restart.
     if (this.#began.has('restart') && isProxyLeftOver(pod)) await quit(this.#pod);
     this.#changes.remember(pod);
@@ -170,9 +173,9 @@ export class Handover {
   async #askGate(pod: Pod): Promise<Permission> {
     const permission = await this.#context.gate.enter(pod, this.#move.isRescue);
     if (!('because' in permission)) return permission;
-    const mayStay = this.#watch.mayStay();
-    if (mayStay === 'later') return { kind: 'later', until: 'the agent of the new proxy is ready' };
-    return mayStay ? permission : { kind: 'now' };
+    const agent = this.#watch.judgeAgent();
+    if (agent === 'unknown') return { kind: 'later', until: 'the agent of the new proxy is ready' };
+    return agent === 'works' ? permission : { kind: 'now' };
   }
 }
 

@@ -31,7 +31,7 @@ export type Outcome =
       /** Whether the pod has another proxy than it was created with. */
       readonly canGoBack: boolean;
     }
-  /** The pod has completed or was deleted during its move. */
+  /** The pod has completed, was deleted, or has failed before its move. */
   | { readonly kind: 'gone' }
   /** A later call moves the pod. */
   | { readonly kind: 'taken-over' };

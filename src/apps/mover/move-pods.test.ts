@@ -62,7 +62,7 @@ test('a pod near its deadline is skipped when its turn comes, but one that has e
 });
 
 test('a pod that has failed before its turn does not stop the others of its workload', async () => {
-  const movedEarlier = { revision: 'c', image: 'c' };
+  const movedEarlier = { revision: 'c', image: 'c', call: 'earlier' };
   const pods = ['first', 'second'].map((name) => ({
     ...replica(name, 'job', movedEarlier),
     status: { phase: 'Failed' },

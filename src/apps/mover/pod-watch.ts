@@ -6,7 +6,7 @@ import {
   type Pod,
   passingFailure,
 } from '../../core/sidecar/handover/index.ts';
-import { AgentCheck } from './agent-check.ts';
+import { AgentCheck, type AgentVerdict } from './agent-check.ts';
 import { DefectCheck } from './defect-check.ts';
 import type { MoveContext, PodMove } from './move-context.ts';
 import { Observer, type PodPorts } from './observe.ts';
@@ -51,8 +51,8 @@ export class PodWatch {
   }
 
   /** A bridge can keep the pod ready only if its agent works. */
-  mayStay(): boolean | 'later' {
-    return this.#agents.mayStay();
+  judgeAgent(): AgentVerdict {
+    return this.#agents.judge();
   }
 
   fail(because: string): void {

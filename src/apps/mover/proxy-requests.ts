@@ -98,7 +98,7 @@ async function endBridge(client: Pick<PodClient, 'request'>, { status, admin }: 
     // An agent without its status port ends when its Envoy ends. A hanging agent does not, so its Envoy has to stay:
     // later moves would take a container without Envoy for a bridge that is starting.
     if (!(error instanceof TransientError)) throw error;
-    const message = `cannot end the second proxy, because its agent does not answer on port ${status}. If that happens again, replace the pod`;
+    const message = `cannot end the second proxy: ${error.message}. If its agent keeps hanging, replace the pod`;
     if (error.hasTimedOut) throw new TransientError(message, { cause: error, hasTimedOut: true });
     await client.request('POST', admin, '/quitquitquit');
   });

@@ -8,8 +8,9 @@ import type { Keepalive, RemoteService, Tracer } from './services.ts';
 const identityFolder = './var/run/secrets/workload-spiffe-uds';
 
 /**
- * A flood of Envoy's health port waits in Envoy. In the agent's accept queue, it would delay the kubelet's probes of the application.
- * Envoy holds about as many requests as with its defaults, which are 1,024 each.
+ * Envoy queues excess requests to its health port. In the agent's accept queue, they would delay the kubelet's probes of the application.
+ * The total is about the same as with Envoy's defaults: 1,024 connections and 1,024 pending requests.
+ * Merged scrapes use this cluster too, so there must be more connections than the agent allows scrapes (25).
  */
 const agentLimits = { thresholds: [{ max_connections: 32, max_pending_requests: 2048 }] };
 
