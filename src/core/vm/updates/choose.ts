@@ -1,7 +1,16 @@
 // Chooses the machines of one workload group whose updates begin now.
 import { chooseFirstRevisions, isNew, isStarting, isTargetProven, mayBeLaunching } from './first-revision.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
-import { isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf, updateStartOf } from './machine.ts';
+import {
+  isOverdue,
+  isUpdating,
+  type Machine,
+  revisionOf,
+  rollbackTest,
+  servedRevision,
+  updateOf,
+  updateStartOf,
+} from './machine.ts';
 import {
   crashProblem,
   limitProblems,
@@ -23,7 +32,7 @@ export function chooseMachines(group: Group): Choice {
   const { machines, target, isPaused } = group;
   const pending = machines.filter((each) => needsUpdate(each, target));
   const returning = pending.filter(rollbackTest(target, group.fleet));
-  const failed = failedMachines(group, pending.length > 0 && returning.length === 0);
+  const failed = failedMachines(group, returning.length === 0 && isUpgrading(group));
   const isStopped = hasTooManyFailures(group, failed);
   // The labels of a machine without an entry are not known, so the whole group waits.
   const lost = returning.length > 0 ? [] : lostProblems(group, pending);
@@ -45,9 +54,17 @@ export function chooseMachines(group: Group): Choice {
   };
 }
 
-/** Crashes count only while upgrades are pending. In a rollback, a machine that has never left the old revision looks like one that was upgraded to it. */
-function failedMachines(group: Group, isUpgrading: boolean): readonly Machine[] {
-  const hasFailed = (each: Machine): boolean => hasFailedUpgrade(each) || (each.isCrashing === true && isUpgrading);
+/** Whether a machine has not reached the target, and none is going back to it. */
+function isUpgrading({ machines, target }: Group): boolean {
+  const behind = machines.filter(
+    (each) => !isNew(each) && (revisionOf(each) !== target || servedRevision(each) !== target),
+  );
+  return behind.length > 0 && !behind.some((each) => revisionOf(each) === target && updateStartOf(each).isRollback);
+}
+
+/** Crashes count only in an upgrade. In a rollback, a machine that has never left the old revision looks like one that was upgraded to it. */
+function failedMachines(group: Group, countsCrashes: boolean): readonly Machine[] {
+  const hasFailed = (each: Machine): boolean => hasFailedUpgrade(each) || (each.isCrashing === true && countsCrashes);
   const present = group.machines.filter((each) => revisionOf(each) === group.target && hasFailed(each));
   return [...present, ...removedIn(group, 'upgrade')];
 }

@@ -68,6 +68,10 @@ const states = {
   unserved: { tags: tagged('1-2', 1), report: { isIdle: false, serving: '1-1', failed } },
   pinned: { tags: tagged('1-2', 1), report: { isIdle: true, pinned: '1-1' } },
   crashing: { tags: tagged('1-2'), isCrashing: true },
+  goingBack: {
+    tags: { ...tagged('1-2'), [tagKeys.updating]: '2026-01-04T23:59:00.000Z rollback' },
+    report: { isIdle: false, serving: '1-3' },
+  },
   named: { tags: tagged('1-2-rc1') },
   upgraded: { tags: { ...tagged('canary'), [tagKeys.previous]: '1-2' } },
   reused: { tags: { ...tagged('1-1'), [tagKeys.previous]: '1-2' } },
@@ -113,6 +117,8 @@ const cases: readonly (readonly [
   ['one machine that keeps crashing is reported', ['crashing', 'old'], {}, '1', 'machine-stuck'],
   ['it counts as failed', ['crashing', 'failed', 'old'], {}, '', `group-stopped,${bothStuck}`],
   ['crashes do not stop a group without pending upgrades', ['crashing', 'crashing'], {}, '', bothStuck],
+  ['crashes count while a failed machine is behind', ['crashing', 'failed'], {}, '', `group-stopped,${bothStuck}`],
+  ['crashes do not count in the last step of a rollback', ['crashing', 'crashing', 'goingBack'], {}, '', bothStuck],
   ['crashes do not stop a rollback', ['crashing', 'crashing', 'ahead'], {}, '2', bothStuck],
   ['one failure does not stop the group', ['failed', 'old'], {}, '1', 'machine-stuck'],
   [
