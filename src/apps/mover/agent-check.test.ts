@@ -39,6 +39,12 @@ async function moveWith(
   return { text: `${outcome.kind}: ${'because' in outcome ? outcome.because : ''}`, timesMs };
 }
 
+function withoutRestart(pod: SimulatedPod) {
+  const context = pod.context();
+  context.gate.enter = () => Promise.resolve({ kind: 'never', because: 'it captures DNS' });
+  return context;
+}
+
 const answersUntil =
   (endMs: number): Agent =>
   (nowMs) =>
@@ -100,26 +106,30 @@ for (const [what, agent, expected] of [
   ['hangs for a minute', (nowMs: number) => (nowMs < 60_000 ? 'hangs' : 200), /^done/],
   ['is silent, and then never gets ready', (nowMs: number) => (nowMs < 4000 ? undefined : 503), /^done/],
 ] as const)
-  test(`the rescue of a pod whose proxy should not restart, with an agent that ${what}`, async (t) => {
+  test(`the rescue of a pod whose proxy should not restart, with an agent that ${what}`, async () => {
     const pod = new SimulatedPod();
-    const context = pod.context();
-    t.mock.method(context.gate, 'enter', () => Promise.resolve({ kind: 'never', because: 'it captures DNS' }));
+    const context = withoutRestart(pod);
     assert.match((await moveWith(pod, agent, { isRescue: true }, context)).text, expected);
   });
 
-test('the rescue of an unready pod does not ask a hanging agent again before the restart', async (t) => {
+test('the rescue of an unready pod does not ask a hanging agent again before the restart', async () => {
   const pod = new SimulatedPod({ active: 1 });
-  const context = pod.context();
-  t.mock.method(context.gate, 'enter', () => Promise.resolve({ kind: 'never', because: 'it captures DNS' }));
+  const context = withoutRestart(pod);
   const agent: Agent = (nowMs) => (nowMs < 75_000 ? 'hangs' : 200);
   const { timesMs } = await moveWith(pod, agent, { isRescue: true, unreadyAtMs: 70_000 }, context);
   assert.deepEqual([timesMs.get('restart'), pod.starts], [70_000, 2]);
 });
 
-test('a later upgrade keeps a bridge that passes the probes, even if it cannot reach its agent', async (t) => {
+test('the rescue of a pod that was never ready asks an agent that has hung again', async () => {
   const pod = new SimulatedPod();
-  const context = pod.context();
-  t.mock.method(context.gate, 'enter', () => Promise.resolve({ kind: 'never', because: 'it captures DNS' }));
+  const context = withoutRestart(pod);
+  const agent: Agent = (nowMs) => (nowMs < 30_000 ? 'hangs' : 200);
+  assert.match((await moveWith(pod, agent, { isRescue: true, unreadyAtMs: 0 }, context)).text, /^stays/);
+});
+
+test('a later upgrade keeps a bridge that passes the probes, even if it cannot reach its agent', async () => {
+  const pod = new SimulatedPod();
+  const context = withoutRestart(pod);
   for (const agent of [() => 200, answersUntil(0)])
     assert.match((await moveWith(pod, agent, {}, context)).text, /^stays/);
 });

@@ -29,6 +29,7 @@ export class AgentCheck {
   readonly #failures = new Map<string, Failures>();
   #isStarting = false;
   #mayRetry = true;
+  #wasOwnReady = false;
 
   constructor(ports: PodPorts, { isRescue = false }: PodMove) {
     this.#ports = ports;
@@ -54,6 +55,7 @@ export class AgentCheck {
    */
   async check(pod: Pod, { own, bridges }: PodProxies): Promise<PodProxies> {
     this.#isStarting = false;
+    this.#wasOwnReady ||= own.isReady;
     const checked = await Promise.all(
       bridges.map(async (each) => {
         const facts = this.#mustAsk(each, own) ? await this.#ask(pod, each) : each;
@@ -62,8 +64,8 @@ export class AgentCheck {
     );
     if (!this.#isRescue) return { own, bridges: checked };
     if (!this.#hasFailed() || !areProbesFailing(own)) return { own, bridges };
-    // The kubelet confirms the failure, and a retry would prolong the outage.
-    this.#mayRetry = false;
+    // If the probes have passed before, they confirm the failure, and a retry would prolong the outage.
+    if (this.#wasOwnReady) this.#mayRetry = false;
     return { own: { ...own, isServing: false }, bridges };
   }
 

@@ -37,8 +37,8 @@ export class Handover {
   /** The last step, if it has failed, and the pod as it was before that step. */
   #failed: { readonly step: Step; readonly pod: Pod } | undefined;
   #trialMs: number | undefined;
-  /** A pod that has failed before this call began says nothing about the destination. */
-  #wasRunning = false;
+  /** A pod that has failed before its move says nothing about the destination. */
+  #wasMoving = false;
   #wasClosed = false;
   #hasReachedRestart = false;
 
@@ -56,8 +56,8 @@ export class Handover {
   async advance(onStep: (step: Step) => void): Promise<Outcome | undefined> {
     const { gate } = this.#context;
     const pod = await this.#pod.read();
-    if (pod === undefined || isOver(pod)) return this.#wasRunning ? outcomeOfEnd(pod) : { kind: 'gone' };
-    this.#wasRunning = true;
+    if (pod === undefined || isOver(pod)) return this.#wasMoving ? outcomeOfEnd(pod) : { kind: 'gone' };
+    this.#wasMoving ||= recordOf(pod)?.call !== undefined;
     // The application of a Job ends its proxy with one request, which is lost during the restart.
     if (this.#began.has('restart') && isProxyLeftOver(pod)) await quit(this.#pod);
     this.#changes.remember(pod);

@@ -30,6 +30,13 @@ for (const [phase, expected] of [
     assert.equal((await move({ end: { atMs: 5000, phase }, bridgeDiesAtMs: 5000 })).kind, expected);
   });
 
+test('a pod that fails while it waits for its turn is not blamed on the move', async () => {
+  const pod = new SimulatedPod({ end: { atMs: 2000, phase: 'Failed' } });
+  const context = pod.context();
+  context.starts.begin = () => 'another bridge has started';
+  assert.deepEqual(await movePod(context, pod.move, () => {}), { kind: 'gone' });
+});
+
 test('an old proxy that crashes in the trial is closed again before its restart', async () => {
   const [pod, steps] = [new SimulatedPod({ hasProbe: true, ownCrashesAtMs: 25_000 }), [] as string[]];
   await movePod(pod.context(), pod.move, (step) => steps.push(stepKey(step)));
