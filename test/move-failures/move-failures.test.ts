@@ -229,7 +229,7 @@ describe('a move', { concurrency: 6 }, () => {
     kubectl(['-n', namespace, 'delete', 'deployment', deleted.name]);
     const { status, text } = await move.result();
     assert.equal(status, 0, text);
-    assert.match(text, /was deleted during its move/);
+    assert.match(text, /has ended or was deleted/);
   });
 });
 
