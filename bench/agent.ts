@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildAgent } from '../scripts/build-agent.ts';
-import { furtherGoalMb, type Measured, type Measuring, measureAgent } from '../test/envoy/measure.ts';
+import { furtherGoalMb, goalMb, type Measured, type Measuring, measureAgent } from '../test/envoy/measure.ts';
 import { goTools } from '../test/rig/build.ts';
 import type { Row } from './measure.ts';
 import { agentPlace } from './parts/agent-place.ts';
@@ -19,8 +19,8 @@ const rows: readonly (readonly [name: string, of: keyof Measured, goal?: number 
   ['its processor time', 'startCpuMs', 150],
   ['ready, with Envoy', 'readyMs', 'no later'],
   ['RSS when ready', 'rssReadyMb'],
-  ['RSS after 5,000 polls', 'rss5kMb', 64],
-  ['RSS after 25,000 polls', 'rss25kMb', 64],
+  ['RSS after 5,000 polls', 'rss5kMb', goalMb],
+  ['RSS after 25,000 polls', 'rss25kMb', goalMb],
   ['Pss of a further copy', 'pssFurtherMb', furtherGoalMb],
 ];
 

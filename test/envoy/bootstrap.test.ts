@@ -94,29 +94,25 @@ for (const version of envoyVersions) {
   );
 }
 
-test(
-  "a flood of Envoy's health port waits in Envoy, and not in front of the kubelet's probes",
-  timeLimit,
-  async (t) => {
-    const mesh = await newMesh();
-    const plane = await startPlane(t, mesh);
-    const config = { customConfigFile: '', proxyStatsMatcher: { inclusionPrefixes: ['http.agent'] } };
-    const scene = await startXdsScene(t, { mesh, port: plane.port, config });
-    const { ports, agent } = scene;
-    plane.set(...inbound(ports));
-    await waitUntilReady(scene);
-    agent.process.kill('SIGSTOP');
-    const answers = Array.from({ length: 100 }, () => getOnce(ports.envoyStatus, '/healthz/ready'));
-    const count = async (path: string, name: string): Promise<number> =>
-      Number(new RegExp(`${name}\\W+(\\d+)`).exec(await textAt(ports.admin, path))?.[1]);
-    const hasAll = async (): Promise<boolean> => (await count('/stats', 'http.agent.downstream_rq_active')) === 100;
-    await until('Envoy has all requests', hasAll);
-    const connections = await count('/clusters', 'agent::\\S+::cx_active');
-    agent.process.kill('SIGCONT');
-    await Promise.all(answers);
-    assert.ok(connections <= 40, `${connections} connections`);
-  },
-);
+test('a flood of the health port opens few connections to the agent', timeLimit, async (t) => {
+  const mesh = await newMesh();
+  const plane = await startPlane(t, mesh);
+  const config = { customConfigFile: '', proxyStatsMatcher: { inclusionPrefixes: ['http.agent'] } };
+  const scene = await startXdsScene(t, { mesh, port: plane.port, config });
+  const { ports, agent } = scene;
+  plane.set(...inbound(ports));
+  await waitUntilReady(scene);
+  agent.process.kill('SIGSTOP');
+  const answers = Array.from({ length: 100 }, () => getOnce(ports.envoyStatus, '/healthz/ready'));
+  const count = async (path: string, name: string): Promise<number> =>
+    Number(new RegExp(`${name}\\W+(\\d+)`).exec(await textAt(ports.admin, path))?.[1]);
+  const hasAll = async (): Promise<boolean> => (await count('/stats', 'http.agent.downstream_rq_active')) === 100;
+  await until('Envoy has all requests', hasAll);
+  const connections = await count('/clusters', 'agent::\\S+::cx_active');
+  agent.process.kill('SIGCONT');
+  await Promise.all(answers);
+  assert.ok(connections <= 40, `${connections} connections`);
+});
 
 async function textAt(port: number, path: string): Promise<string> {
   return (await fetch(`http://127.0.0.1:${port}${path}`)).text();

@@ -39,6 +39,7 @@ async function moveWith(
   return { text: `${outcome.kind}: ${'because' in outcome ? outcome.because : ''}`, timesMs };
 }
 
+/** A context whose gate never allows the restart of the pod's own proxy. */
 function withoutRestart(pod: SimulatedPod) {
   const context = pod.context();
   context.gate.enter = () => Promise.resolve({ kind: 'never', because: 'it captures DNS' });
@@ -120,7 +121,7 @@ test('the rescue of an unready pod does not ask a hanging agent again before the
   assert.deepEqual([timesMs.get('restart'), pod.starts], [70_000, 2]);
 });
 
-test('the rescue of a pod that was never ready asks an agent that has hung again', async () => {
+test('the rescue of a pod that was never ready retries an agent that has timed out', async () => {
   const pod = new SimulatedPod();
   const context = withoutRestart(pod);
   const agent: Agent = (nowMs) => (nowMs < 30_000 ? 'hangs' : 200);

@@ -36,7 +36,11 @@ export class AgentCheck {
     this.#isRescue = isRescue;
   }
 
-  /** Returns `unknown` while the agent starts, for at most `longestLagMs`. It also does so once after a time-out, and the next check then retries the request. */
+  /**
+   * `unknown` means that the caller should ask again after the next check. It has two causes:
+   * - The agent is starting. That lasts at most `longestLagMs`.
+   * - The agent has timed out. This call then allows one more request to it.
+   */
   judge(): AgentVerdict {
     if (!this.#hasFailed()) return this.#isStarting ? 'unknown' : 'works';
     const hung = this.#mayRetry ? [...this.#failures].filter(([, { hangs }]) => hangs) : [];
@@ -64,7 +68,7 @@ export class AgentCheck {
     );
     if (!this.#isRescue) return { own, bridges: checked };
     if (!this.#hasFailed() || !areProbesFailing(own)) return { own, bridges };
-    // If the probes have passed before, they confirm the failure, and a retry would prolong the outage.
+    // Probes that passed earlier and fail now confirm that the agent is down. Another request would only prolong the outage.
     if (this.#wasOwnReady) this.#mayRetry = false;
     return { own: { ...own, isServing: false }, bridges };
   }

@@ -37,7 +37,7 @@ export class Handover {
   /** The last step, if it has failed, and the pod as it was before that step. */
   #failed: { readonly step: Step; readonly pod: Pod } | undefined;
   #trialMs: number | undefined;
-  /** A pod that has failed before its move says nothing about the destination. */
+  /** If a pod fails before its move begins, the new proxy cannot be the cause. */
   #wasMoving = false;
   #wasClosed = false;
   #hasReachedRestart = false;

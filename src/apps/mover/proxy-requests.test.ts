@@ -121,6 +121,6 @@ for (const [what, hasTimedOut, expected] of [
     };
     const [pod, name] = [injectedPod('a'), 'fairway-proxy-1'];
     const ending = endProxy({ request }, { ...pod, spec: { ...pod.spec, ephemeralContainers: [{ name }] } }, name);
-    await (hasTimedOut ? assert.rejects(ending, /cannot end the second proxy/) : ending);
+    await (hasTimedOut ? assert.rejects(ending, /cannot end the second proxy: no answer/) : ending);
     assert.deepEqual(ports, expected);
   });

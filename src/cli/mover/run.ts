@@ -95,7 +95,7 @@ async function printMoves(mover: Mover, io: Io): Promise<void> {
 async function printMachines(mover: Mover, cloud: Cloud, io: Io) {
   const sources = machineSources(mover, cloud);
   const rules = await sources.readRules();
-  const machines = await observeMachines(sources, rules, io.nowMs());
+  const { machines } = await observeMachines(sources, rules, io.nowMs());
   printForecast(machines, rules, io);
   return machines.map((each) => ({ from: revisionOf(each), to: rules.targetOf(namespaceOf(each) ?? '') ?? '' }));
 }

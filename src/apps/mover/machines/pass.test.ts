@@ -159,7 +159,7 @@ for (const [what, report, message] of [
     assert.match(problem?.message ?? '', message);
   });
 
-test('a roll-out stops after two machines whose new proxy keeps crashing, and its rollback does not', async () => {
+test('two machines whose new proxy keeps crashing stop the upgrade, but not the rollback', async () => {
   const simulation = new Simulation(4);
   simulation.hasFaults = false;
   let nowMs = 0;

@@ -79,8 +79,9 @@ export async function runPass(
   const { rejected, starts = new Map() } = memory;
   const rules = { ...(await context.readRules()), lastStartMs: startFinder(starts) };
   const turns = new Map(Array.from(rejected, (id, i) => [id, i + 1]));
-  const observed = await observeMachines(context, rules, context.nowMs(), memory);
-  const machines = observed.map((each) => ({ ...each, rejection: turns.get(each.id) }));
+  const observed = await observeMachines(context, rules, context.nowMs(), memory.crashes);
+  memory.crashes = observed.crashes;
+  const machines = observed.machines.map((each) => ({ ...each, rejection: turns.get(each.id) }));
   const observedMs = context.nowMs();
   memory.broken = rememberBroken(memory.broken, machines, rules.targetOf);
   const { changes, problems } = decideUpdates(machines, { ...rules, removed: memory.broken.removed }, observedMs);
@@ -118,8 +119,8 @@ export async function observeMachines(
   sources: Sources,
   rules: UpdateRules,
   nowMs: number,
-  memory: Pick<PassMemory, 'crashes'> = {},
-): Promise<readonly Machine[]> {
+  lastCrashes?: CrashTimes,
+): Promise<{ readonly machines: readonly Machine[]; readonly crashes: CrashTimes }> {
   const { cloud, readEntries, readReport, readConfiguration } = sources;
   const machines = await cloud.list();
   const updating = machines.filter((each) => isUpdating(each) || revisionOf(each) === '');
@@ -135,9 +136,8 @@ export async function observeMachines(
     report: each.report ?? more.get(each.id),
     isHealthy: isHealthy(each),
   }));
-  const marked = markCrashing(observed, rules, nowMs, memory.crashes);
-  memory.crashes = marked.times;
-  return withLost(marked.machines, entries, rules, configurations);
+  const marked = markCrashing(observed, rules, nowMs, lastCrashes);
+  return { machines: withLost(marked.machines, entries, rules, configurations), crashes: marked.times };
 }
 
 /** Whether a machine uses no istiod, or another one than its tag says. It may be pinned, or have failed with a tag that the mover has not set. */

@@ -8,13 +8,13 @@ import type { Keepalive, RemoteService, Tracer } from './services.ts';
 const identityFolder = './var/run/secrets/workload-spiffe-uds';
 
 /**
- * Envoy queues excess requests to its health port. In the agent's accept queue, they would delay the kubelet's probes of the application.
+ * Limits Envoy's connections to the agent, so that a flood of the health port waits in Envoy. In the agent, it would delay the probes of the application.
  * The total is about the same as with Envoy's defaults: 1,024 connections and 1,024 pending requests.
- * Merged scrapes use this cluster too, so there must be more connections than the agent allows scrapes (25).
+ * Merged scrapes use this cluster too, so the limit must be above the agent's 25 concurrent scrapes.
  */
 const agentLimits = { thresholds: [{ max_connections: 32, max_pending_requests: 2048 }] };
 
-/** Adds these limits to the text of a bootstrap from Istio's template, unless its cluster has limits of its own. */
+/** Adds `agentLimits` to a rendered template, unless its cluster `agent` has limits already. */
 export function withAgentLimits(bootstrap: string): string {
   const cluster = /\{(?=\s*"name": "agent",\s*(?:"alt_stat_name": "agent;",\s*)?"type": "STATIC",)/.exec(bootstrap);
   if (cluster === null) return bootstrap;

@@ -53,7 +53,7 @@ const noRestart = 'the kubelet does not restart a second proxy that crashes';
 /** A warning if the kernel may give the status port of the next bridge to an outgoing connection. It does not detect a range that an init container sets. */
 export function portRisks(pod: Pod, namespace: string): readonly Problem[] {
   const { status: port } = newBridgePorts(pod, nextBridgeName(pod));
-  const includesPort = (sysctl: string): boolean => includes(sysctlOf(pod, `net.ipv4.${sysctl}`), port);
+  const includesPort = (sysctl: string): boolean => rangesInclude(sysctlOf(pod, `net.ipv4.${sysctl}`), port);
   if (!includesPort('ip_local_port_range') || includesPort('ip_local_reserved_ports')) return [];
   const message = `net.ipv4.ip_local_port_range includes port ${port}, which the second proxy needs. If a connection has that port, an upgrade fails and a rollback can lose requests`;
   const hint = 'add 15000-15299 to the sysctl net.ipv4.ip_local_reserved_ports of new pods; repeat a move that fails';
@@ -68,7 +68,7 @@ function sysctlOf({ spec }: Pod, name: string): string {
 }
 
 /** @param ranges such as `1024 65535` or `8080,15000-15299` */
-function includes(ranges: string, port: number): boolean {
+function rangesInclude(ranges: string, port: number): boolean {
   return ranges.split(',').some((range) => {
     const [first = 0, last = first] = range.match(/\d+/g)?.map(Number) ?? [];
     return first <= port && port <= last;

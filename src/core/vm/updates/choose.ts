@@ -54,7 +54,7 @@ export function chooseMachines(group: Group): Choice {
   };
 }
 
-/** Whether a machine has not reached the target, and none is going back to it. */
+/** Whether some machines are still behind the target, and none of them is in a rollback. */
 function isUpgrading({ machines, target }: Group): boolean {
   const behind = machines.filter(
     (each) => !isNew(each) && (revisionOf(each) !== target || servedRevision(each) !== target),

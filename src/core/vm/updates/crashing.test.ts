@@ -14,11 +14,11 @@ const upgraded = { ...back, [tagKeys.previous]: '1-1' };
 for (const [what, tags, days, expected] of [
   ['ten machines of a large group', Array.from({ length: 30 }, () => upgraded), 1, 10],
   ['the machines of a finished group shortly after its spread', [upgraded], 14.5, 1],
-  ['no machine of that group later', [upgraded], 15.5, 0],
+  ['no machine of a group that finished long ago', [upgraded], 15.5, 0],
   ['the upgraded machines of an unfinished group at any time', [upgraded, old], 99, 1],
   ['no machine after a rollback', [back, old], 1, 0],
 ] as const)
-  test(`the mover asks ${what} for crashes`, () => {
+  test(`the mover checks ${what} for crashes`, () => {
     const machines = tags.map((each, i) => ({ id: String(i), zone: 'a', address: 'ip', tags: each }));
     assert.equal(watchedMachines(machines, rules, days * dayMs).length, expected);
   });

@@ -1,12 +1,12 @@
 // Finds machines whose proxy keeps crashing after an upgrade. Their WorkloadEntries look healthy between the crashes.
 import { dayMs } from '../../std/duration.ts';
 import { rolloutStartMs, sortMachines, type UpdateRules } from './decide.ts';
-import { type CloudMachine, groupOf, isUpdating, type Machine, namespaceOf, revisionOf, tagKeys } from './machine.ts';
+import { type CloudMachine, groupOf, isUpdating, type Machine, revisionOf, tagKeys, targetFor } from './machine.ts';
 
 const watchedPerGroup = 10;
 const rememberedMs = 60 * 60_000;
 
-/** The first upgraded machines of each group. There are none once the group is upgraded and its spread has been over for a day. */
+/** The machines that the mover checks for crashes: the first upgraded ones of each group. The checks of a finished group end one day after its spread. */
 export function watchedMachines(
   machines: readonly CloudMachine[],
   rules: UpdateRules,
@@ -14,7 +14,7 @@ export function watchedMachines(
 ): readonly CloudMachine[] {
   const { spreadMs, stopAfterFailures } = rules.mover.machines;
   return [...Map.groupBy(machines, groupOf).values()].flatMap((group) => {
-    const target = group[0] && targetOf(group[0], rules);
+    const target = group[0] && targetFor(group[0], rules.targetOf);
     if (target === undefined) return [];
     const endMs = (rolloutStartMs(group, target, nowMs) ?? Number.NEGATIVE_INFINITY) + spreadMs;
     if (nowMs > endMs + dayMs && group.every((each) => revisionOf(each) === target)) return [];
@@ -26,7 +26,7 @@ export function watchedMachines(
 /** When each machine last reported repeated crashes, by its ID and revision. */
 export type CrashTimes = ReadonlyMap<string, number>;
 
-/** Sets `isCrashing`. A machine that does not answer keeps its state for an hour, because one missed report would otherwise let a stopped group continue. */
+/** Sets `isCrashing`. A machine that stops answering keeps that mark for an hour. Otherwise one missed report would let a stopped group continue. */
 export function markCrashing(observed: readonly Machine[], rules: UpdateRules, nowMs: number, last?: CrashTimes) {
   const times = new Map<string, number>();
   const machines = observed.map((machine): Machine => {
@@ -34,7 +34,7 @@ export function markCrashing(observed: readonly Machine[], rules: UpdateRules, n
     const lastMs = machine.report === undefined ? last?.get(key) : undefined;
     const seenMs = hasCrashed(machine) ? nowMs : lastMs;
     if (seenMs === undefined || nowMs - seenMs >= rememberedMs) return machine;
-    if (!isUpgradedTo(targetOf(machine, rules), machine)) return machine;
+    if (!isUpgradedTo(targetFor(machine, rules.targetOf), machine)) return machine;
     times.set(key, seenMs);
     return { ...machine, isCrashing: true };
   });
@@ -50,9 +50,4 @@ function hasCrashed(machine: Machine): boolean {
 /** Whether the mover has given the machine this revision, and not in a rollback. */
 function isUpgradedTo(target: string | undefined, machine: CloudMachine): boolean {
   return revisionOf(machine) === target && (machine.tags[tagKeys.previous] ?? '') !== '';
-}
-
-function targetOf(machine: CloudMachine, rules: UpdateRules): string | undefined {
-  const namespace = namespaceOf(machine);
-  return namespace && rules.targetOf(namespace);
 }

@@ -2,7 +2,16 @@
 import { machineUpdateMs, mayBeginUpdates } from '../../rollout/fleet/index.ts';
 import { dayMs } from '../../std/duration.ts';
 import { decideNamespace, delayMsOf, rolloutStartMs, rolloutTag, sortMachines, type UpdateRules } from './decide.ts';
-import { groupOf, hasCluster, type Machine, namespaceOf, revisionOf, type Tags, updateOf } from './machine.ts';
+import {
+  groupOf,
+  hasCluster,
+  type Machine,
+  namespaceOf,
+  revisionOf,
+  type Tags,
+  targetFor,
+  updateOf,
+} from './machine.ts';
 
 export interface Forecast {
   /** Sorted by time. */
@@ -70,8 +79,7 @@ function withTags(machine: Machine, tags: Tags): Machine {
 }
 
 function needsUpdate(machine: Machine, { targetOf }: UpdateRules): boolean {
-  const namespace = namespaceOf(machine);
-  const target = namespace === undefined ? undefined : targetOf(namespace);
+  const target = targetFor(machine, targetOf);
   return target !== undefined && target !== revisionOf(machine);
 }
 

@@ -122,6 +122,15 @@ export function namespaceOf(machine: CloudMachine): string | undefined {
   return isNamespaceName(namespace) && name !== '' && rest === undefined ? namespace : undefined;
 }
 
+/** The revision of the machine's namespace. Undefined if it has none, or if the tag of the group is invalid. */
+export function targetFor(
+  machine: CloudMachine,
+  targetOf: (namespace: string) => string | undefined,
+): string | undefined {
+  const namespace = namespaceOf(machine);
+  return namespace && targetOf(namespace);
+}
+
 /** `failed` and `pinned` machines run their old proxy. `arrived`: the new proxy serves. `silent`: mxagent does not answer. */
 export type UpdateState = 'none' | 'silent' | 'running' | 'arrived' | 'failed' | 'pinned';
 

@@ -34,7 +34,7 @@ export function machineProblem(machine: Machine, { name, nowMs, target }: Group)
 
 export function crashProblem(machine: Machine, { name, target }: Group): UpdateProblem | undefined {
   if (machine.isCrashing !== true) return undefined;
-  // Without the number, so that the log has this problem once.
+  // The message omits the number of crashes, because each new message is logged.
   const message = `the proxy of ${machine.id} has crashed repeatedly in the last hour, after its update to ${target}`;
   const hint = "read the proxy's log on the machine; if the revision is the cause, go back in rollouts.yml";
   return { code: 'machine-stuck', severity: 'warning', path: name, stuckGroup: name, message, hint };
@@ -95,7 +95,7 @@ export function limitProblems(group: Group, due: readonly Machine[]): readonly U
   const unhealthy = machines.filter((each) => !each.isHealthy && updateOf(each) !== 'running');
   if (unhealthy.length < limitOf(group)) return [];
   const message = `updates wait, because machines without a healthy WorkloadEntry use up maxUnavailable: ${namesOf(unhealthy)}`;
-  // An update that has not ended has its own problem after 30 minutes.
+  // `machineProblem` reports an unfinished update as stuck, after 30 minutes.
   return [{ ...common, ...(unhealthy.some(isUpdating) ? {} : { stuckGroup: path }), message, hint: repairHint }];
 }
 

@@ -1,6 +1,6 @@
 // Machines that an update has made unhealthy, and that are gone since. A group with auto-healing replaces them, tags included.
 import { type Group, isBroken, limitOf } from './group.ts';
-import { groupOf, isUpdating, type Machine, namespaceOf, revisionOf, tagKeys, updateStartOf } from './machine.ts';
+import { groupOf, isUpdating, type Machine, revisionOf, tagKeys, targetFor, updateStartOf } from './machine.ts';
 
 /** The machines that the change to their namespace's revision has broken, as they were last seen. */
 export interface BrokenMachines {
@@ -15,8 +15,7 @@ export function rememberBroken(
   targetOf: (namespace: string) => string | undefined,
 ): BrokenMachines {
   const isCounted = (machine: Machine): boolean => {
-    const namespace = machine.isHealthy ? undefined : namespaceOf(machine);
-    const target = namespace && targetOf(namespace);
+    const target = machine.isHealthy ? undefined : targetFor(machine, targetOf);
     return target !== undefined && isBroken(machine, { target });
   };
   // Compute Engine creates a machine again with the same name, but without the mover's tags.
