@@ -11,6 +11,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
 import { runProxy } from '../../src/apps/agent/agent.ts';
 import { fakeHost } from '../../src/apps/agent/testing/fake-host.ts';
+import { healthLimit, readyAboveLimit } from '../../src/core/sidecar/bootstrap/health-limit.ts';
 import { istioSource } from '../istio/chart.ts';
 import { type Environment, environment, filesOf } from './environments.ts';
 import { buildIstio } from './istio-program.ts';
@@ -160,11 +161,14 @@ function compare(theirs: Result, mine: Result): string | undefined {
   return found.length === 0 ? undefined : found.join('\n');
 }
 
-/** Adds the exact path of the metrics, and the limits of the cluster `agent`. */
+/** Adds the exact path of the metrics, and the limit of the health port. */
 function withProtections(bootstrap: unknown): unknown {
-  const limits = '"circuit_breakers":{"thresholds":[{"max_connections":32,"max_pending_requests":2048}]}';
   const text = JSON.stringify(bootstrap).replaceAll('"prefix":"/stats/prometheus"', '"path":"/stats/prometheus"');
-  return JSON.parse(text.replace('{"name":"agent",', `{"name":"agent",${limits},`));
+  return JSON.parse(text, (_, value) =>
+    value?.stat_prefix === 'agent'
+      ? { ...value, local_reply_config: readyAboveLimit, http_filters: [healthLimit, ...value.http_filters] }
+      : value,
+  );
 }
 
 /** The paths with different values, each with both values. */

@@ -13,7 +13,7 @@ import { type Environment, environment, filesOf } from '../agree/environments.ts
 import { getOnce } from './load.ts';
 import { envoyBinary, envoyVersions } from './parts.ts';
 import { runConcurrently } from './run-concurrently.ts';
-import { timeLimit, until, waitUntilReady } from './scene.ts';
+import { timeLimit, waitUntilReady } from './scene.ts';
 import { startApp } from './servers.ts';
 import { inbound, newMesh, startPlane, startXdsScene } from './xds-scene.ts';
 
@@ -94,25 +94,20 @@ for (const version of envoyVersions) {
   );
 }
 
-test('a flood of the health port opens few connections to the agent', timeLimit, async (t) => {
-  const mesh = await newMesh();
-  const plane = await startPlane(t, mesh);
-  const config = { customConfigFile: '', proxyStatsMatcher: { inclusionPrefixes: ['http.agent'] } };
-  const scene = await startXdsScene(t, { mesh, port: plane.port, config });
-  const { ports, agent } = scene;
-  plane.set(...inbound(ports));
-  await waitUntilReady(scene);
-  agent.process.kill('SIGSTOP');
-  const answers = Array.from({ length: 100 }, () => getOnce(ports.envoyStatus, '/healthz/ready'));
-  const count = async (path: string, name: string): Promise<number> =>
-    Number(new RegExp(`${name}\\W+(\\d+)`).exec(await textAt(ports.admin, path))?.[1]);
-  const hasAll = async (): Promise<boolean> => (await count('/stats', 'http.agent.downstream_rq_active')) === 100;
-  await until('Envoy has all requests', hasAll);
-  const connections = await count('/clusters', 'agent::\\S+::cx_active');
-  agent.process.kill('SIGCONT');
-  await Promise.all(answers);
-  assert.ok(connections <= 40, `${connections} connections`);
-});
+for (const version of envoyVersions)
+  starts(`Envoy ${version} answers a flood of its health port without the agent`, timeLimit, async (t) => {
+    const mesh = await newMesh();
+    const plane = await startPlane(t, mesh);
+    const scene = await startXdsScene(t, { mesh, version, port: plane.port, config: { customConfigFile: '' } });
+    plane.set(...inbound(scene.ports));
+    await waitUntilReady(scene);
+    scene.agent.process.kill('SIGSTOP');
+    const health = (): Promise<Response> => fetch(`http://127.0.0.1:${scene.ports.envoyStatus}/healthz/ready`);
+    const answers = Array.from({ length: 400 }, health);
+    const first = await Promise.race(answers).finally(() => scene.agent.process.kill('SIGCONT'));
+    assert.equal(await first.text(), 'local_rate_limited');
+    assert.deepEqual(new Set((await Promise.all(answers)).map(({ status }) => status)), new Set([200]));
+  });
 
 async function textAt(port: number, path: string): Promise<string> {
   return (await fetch(`http://127.0.0.1:${port}${path}`)).text();

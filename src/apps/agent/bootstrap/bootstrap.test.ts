@@ -8,7 +8,8 @@ const generatedPath = '/etc/p/envoy-rev.json';
 const istio = './var/lib/istio/envoy/envoy_bootstrap_tmpl.json';
 const env = { PROXY_CONFIG: '{"configPath":"/etc/p"}', POD_NAME: 'a', POD_NAMESPACE: 'shop' };
 
-const cluster = (more: string): string => `[{ "name": "agent", "type": "STATIC", ${more} }, { "name": "other" }]`;
+const healthPort = (more = ''): string =>
+  `{ "stat_prefix": "agent", "route_config": {}, "http_filters": [{ "name": "router" }]${more} }`;
 
 const rows: readonly (readonly [
   what: string,
@@ -23,16 +24,16 @@ const rows: readonly (readonly [
   ["Fairway's own bootstrap", {}, generatedPath, /"id": "sidecar~10\.0\.0\.7~a\.shop~shop\.svc\.cluster\.local"/],
   ["Istio's template, if it exists", { files: { [istio]: 'istio {{ .nodeID }}' } }, generatedPath, /^istio sidecar~/],
   [
-    'a limit for its connections to the agent',
-    { files: { [istio]: cluster('"lb_policy": "ROUND_ROBIN"') } },
+    'a limit for its health port',
+    { files: { [istio]: healthPort() } },
     generatedPath,
-    /^\[\{"circuit_breakers": .*"max_connections":32.*, "name": "agent"/,
+    /"local_reply_config": .*"status_code":200.*"http_filters": \[.*"max_tokens":100.*,\{ "name": "router" \}\]/,
   ],
   [
-    "a template's own limit for these connections",
-    { files: { [istio]: cluster('"circuit_breakers": {}') } },
+    'no limit for a template that changes local replies',
+    { files: { [istio]: healthPort(', "localReplyConfig": {}') } },
     generatedPath,
-    /^\[\{ "name": "agent"/,
+    /"http_filters": \[\{ "name": "router"/,
   ],
   [
     'a template in a flag',

@@ -7,23 +7,6 @@ import type { Keepalive, RemoteService, Tracer } from './services.ts';
 
 const identityFolder = './var/run/secrets/workload-spiffe-uds';
 
-/**
- * Limits Envoy's connections to the agent, so that a flood of the health port waits in Envoy. In the agent, it would delay the probes of the application.
- * The total is about the same as with Envoy's defaults: 1,024 connections and 1,024 pending requests.
- * Merged scrapes use this cluster too, so the limit must be above the agent's 25 concurrent scrapes.
- */
-const agentLimits = { thresholds: [{ max_connections: 32, max_pending_requests: 2048 }] };
-
-/** Adds `agentLimits` to a rendered template, unless its cluster `agent` has limits already. */
-export function withAgentLimits(bootstrap: string): string {
-  const cluster = /\{(?=\s*"name": "agent",\s*(?:"alt_stat_name": "agent;",\s*)?"type": "STATIC",)/.exec(bootstrap);
-  if (cluster === null) return bootstrap;
-  const [before, rest] = [bootstrap.slice(0, cluster.index), bootstrap.slice(cluster.index + 1)];
-  const [, fields = ''] = rest.split('"name":', 2);
-  if (/circuit_?breakers/i.test(fields)) return bootstrap;
-  return `${before}{"circuit_breakers": ${JSON.stringify(agentLimits)},${rest}`;
-}
-
 export function staticClusters(parameters: BootstrapParameters): JsonObject[] {
   const { family, config, node, filesSocket, services, selfDiscovery } = parameters;
   const socket = `${identityFolder}/${textAt(node.metadata, 'WORKLOAD_IDENTITY_SOCKET_FILE') ?? 'socket'}`;
@@ -31,7 +14,7 @@ export function staticClusters(parameters: BootstrapParameters): JsonObject[] {
     service === undefined ? [] : [remoteCluster(name, service, parameters)];
   return [
     local('prometheus_stats', socketAddress(family.localhost, config.adminPort)),
-    { ...local('agent', socketAddress(family.localhost, config.statusPort)), circuit_breakers: agentLimits },
+    local('agent', socketAddress(family.localhost, config.statusPort)),
     agentSocketCluster('sds-grpc', socket),
     ...(filesSocket === undefined ? [] : [agentSocketCluster('sds-files-grpc', filesSocket)]),
     xdsCluster(config.configPath),

@@ -2,6 +2,7 @@
 // connection limit do not apply to them, so they answer under any load.
 import type { JsonObject } from '../../std/json.ts';
 import { extension, socketAddress } from './envoy-config.ts';
+import { healthLimit, readyAboveLimit } from './health-limit.ts';
 import type { BootstrapParameters } from './parameters.ts';
 import { sdsSecret } from './tls.ts';
 
@@ -59,11 +60,11 @@ function metricsListener(
 function statusListener({ family, statusProxyProtocol }: BootstrapParameters, port: number): JsonObject {
   const type = 'envoy.extensions.filters.listener.proxy_protocol.v3.ProxyProtocol';
   const filter = extension('envoy.listener.proxy_protocol', type, { allow_requests_without_proxy_protocol: true });
-  const ready = { prefix: 'agent', routes: [route('/healthz/ready', 'agent')] };
+  const ready = { prefix: 'agent', routes: [route('/healthz/ready', 'agent')], filters: [healthLimit] };
   return {
     ...onPort(family.wildcard, family.other?.wildcard, port),
     ...(statusProxyProtocol ? { listener_filters: [filter] } : {}),
-    filter_chains: [{ filters: [httpManager(ready)] }],
+    filter_chains: [{ filters: [httpManager(ready, { local_reply_config: readyAboveLimit })] }],
   };
 }
 
@@ -108,11 +109,12 @@ interface Http {
   readonly filters?: readonly JsonObject[];
 }
 
-function httpManager({ prefix, routes, filters = [] }: Http): JsonObject {
+function httpManager({ prefix, routes, filters = [] }: Http, more: JsonObject = {}): JsonObject {
   const type = 'envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager';
   return extension('envoy.filters.network.http_connection_manager', type, {
     codec_type: 'AUTO',
     stat_prefix: prefix,
+    ...more,
     route_config: { virtual_hosts: [{ name: 'backend', domains: ['*'], routes: [...routes] }] },
     http_filters: [
       ...filters,

@@ -6,7 +6,7 @@ import { parseGoBool } from '../../std/go-bool.ts';
 import type { HostPort } from '../../std/host-port.ts';
 import { type JsonObject, type JsonValue, objectAt } from '../../std/json.ts';
 import { meshType } from '../mesh/index.ts';
-import { withAgentLimits } from './clusters.ts';
+import { withHealthLimit } from './health-limit.ts';
 import { withExactMetricsPath } from './listeners.ts';
 import { metadataType } from './metadata-type.ts';
 import type { BootstrapParameters } from './parameters.ts';
@@ -22,7 +22,7 @@ export function renderBootstrap(source: string, parameters: BootstrapParameters,
     env: new GoFunction(['string'], undefined, ([name]) => env[name as string] ?? ''),
   };
   const rendered = parseTemplate(source, { name: 'bootstrap', functions }).render(templateData(parameters, env));
-  return withAgentLimits(withExactMetricsPath(rendered));
+  return withHealthLimit(withExactMetricsPath(rendered));
 }
 
 /** The variables of the template. Undefined ones are left out. */
