@@ -128,6 +128,16 @@ test('the rescue of a pod that was never ready retries an agent that has timed o
   assert.match((await moveWith(pod, agent, { isRescue: true, unreadyAtMs: 0 }, context)).text, /^stays/);
 });
 
+test('a second rescue restarts the proxy of an unready pod without asking a hanging agent again', async () => {
+  const pod = new SimulatedPod();
+  await moveWith(pod, () => 200, { isRescue: true }, withoutRestart(pod));
+  const context = withoutRestart(pod);
+  const startMs = context.nowMs();
+  const agent: Agent = () => (pod.starts === 1 ? 'hangs' : 200);
+  const { timesMs } = await moveWith(pod, agent, { isRescue: true, unreadyAtMs: 0 }, context);
+  assert.equal(timesMs.get('restart'), startMs + 31_500);
+});
+
 test('a later upgrade keeps a bridge that passes the probes, even if it cannot reach its agent', async () => {
   const pod = new SimulatedPod();
   const context = withoutRestart(pod);

@@ -29,7 +29,8 @@ export class AgentCheck {
   readonly #failures = new Map<string, Failures>();
   #isStarting = false;
   #mayRetry = true;
-  #wasOwnReady = false;
+  /** A proxy that an earlier call has closed counts as having been ready. */
+  #wasOwnReady: boolean | undefined;
 
   constructor(ports: PodPorts, { isRescue = false }: PodMove) {
     this.#ports = ports;
@@ -59,6 +60,7 @@ export class AgentCheck {
    */
   async check(pod: Pod, { own, bridges }: PodProxies): Promise<PodProxies> {
     this.#isStarting = false;
+    this.#wasOwnReady ??= !own.isOpen;
     this.#wasOwnReady ||= own.isReady;
     const checked = await Promise.all(
       bridges.map(async (each) => {

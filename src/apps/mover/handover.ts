@@ -57,7 +57,6 @@ export class Handover {
     const { gate } = this.#context;
     const pod = await this.#pod.read();
     if (pod === undefined || isOver(pod)) return this.#wasMoving ? outcomeOfEnd(pod) : { kind: 'gone' };
-    this.#wasMoving ||= recordOf(pod)?.call !== undefined;
     // The application of a Job ends its proxy with one request, which is lost during the restart.
     if (this.#began.has('restart') && isProxyLeftOver(pod)) await quit(this.#pod);
     this.#changes.remember(pod);
@@ -87,6 +86,7 @@ export class Handover {
     if (!this.#hasReachedRestart && own.isPending === true) this.#began.set('earlier-restart', nowMs());
     const clock = { began: this.#began, policy: this.#policyFor(pod), nowMs: nowMs() };
     const step = nextStep(facts, clock);
+    this.#wasMoving ||= step.kind !== 'start-bridge';
     onStep(step);
     if (step.kind === 'recover' && this.#began.has('restart')) this.#watch.fail(restartFailure(own));
     for (const mark of trialMarks(facts, step, clock)) this.#began.set(mark, clock.nowMs);
@@ -163,6 +163,7 @@ export class Handover {
     }
     await this.#claim.confirm(pod);
     this.#failed = { step, pod };
+    this.#wasMoving = true;
     await this.#changes.act(step, pod);
     this.#failed = undefined;
     this.#began.set(stepKey(step), this.#context.nowMs());

@@ -37,6 +37,17 @@ test('a pod that fails while it waits for its turn is not blamed on the move', a
   assert.deepEqual(await movePod(context, pod.move, () => {}), { kind: 'gone' });
 });
 
+test('neither is a moved pod that fails while it waits for its rollback', async () => {
+  const pod = new SimulatedPod({ end: { atMs: 3_602_000, phase: 'Failed' } });
+  await movePod(pod.context(), pod.move, () => {});
+  const context = pod.context();
+  await context.sleep(3_600_000 - context.nowMs());
+  context.starts.begin = () => 'another bridge has started';
+  const destination = { revision: 'old', image: 'proxyv2:old', address: 'istiod-old:15012' };
+  const back = { ...pod.move, destination, injected: injectedPod('old') };
+  assert.deepEqual(await movePod(context, back, () => {}), { kind: 'gone' });
+});
+
 test('an old proxy that crashes in the trial is closed again before its restart', async () => {
   const [pod, steps] = [new SimulatedPod({ hasProbe: true, ownCrashesAtMs: 25_000 }), [] as string[]];
   await movePod(pod.context(), pod.move, (step) => steps.push(stepKey(step)));

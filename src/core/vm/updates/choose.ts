@@ -1,16 +1,7 @@
 // Chooses the machines of one workload group whose updates begin now.
 import { chooseFirstRevisions, isNew, isStarting, isTargetProven, mayBeLaunching } from './first-revision.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
-import {
-  isOverdue,
-  isUpdating,
-  type Machine,
-  revisionOf,
-  rollbackTest,
-  servedRevision,
-  updateOf,
-  updateStartOf,
-} from './machine.ts';
+import { isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf, updateStartOf } from './machine.ts';
 import {
   crashProblem,
   limitProblems,
@@ -32,7 +23,8 @@ export function chooseMachines(group: Group): Choice {
   const { machines, target, isPaused } = group;
   const pending = machines.filter((each) => needsUpdate(each, target));
   const returning = pending.filter(rollbackTest(target, group.fleet));
-  const failed = failedMachines(group, returning.length === 0 && isUpgrading(group));
+  const isUpgrading = returning.length === 0 && (pending.length > 0 || machines.some(isUpgradingTo(target)));
+  const failed = failedMachines(group, isUpgrading);
   const isStopped = hasTooManyFailures(group, failed);
   // The labels of a machine without an entry are not known, so the whole group waits.
   const lost = returning.length > 0 ? [] : lostProblems(group, pending);
@@ -54,12 +46,10 @@ export function chooseMachines(group: Group): Choice {
   };
 }
 
-/** Whether some machines are still behind the target, and none of them is in a rollback. */
-function isUpgrading({ machines, target }: Group): boolean {
-  const behind = machines.filter(
-    (each) => !isNew(each) && (revisionOf(each) !== target || servedRevision(each) !== target),
-  );
-  return behind.length > 0 && !behind.some((each) => revisionOf(each) === target && updateStartOf(each).isRollback);
+/** The machine has the target's tag from an upgrade, but still serves another revision. */
+function isUpgradingTo(target: string): (machine: Machine) => boolean {
+  return (each) =>
+    revisionOf(each) === target && (each.report?.serving ?? target) !== target && !updateStartOf(each).isRollback;
 }
 
 /** Crashes count only in an upgrade. In a rollback, a machine that has never left the old revision looks like one that was upgraded to it. */

@@ -125,6 +125,13 @@ const cases: readonly (readonly [
   ['crashes do not stop a group without pending upgrades', ['crashing', 'crashing'], {}, '', bothStuck],
   ['crashes count while a failed machine is behind', ['crashing', 'failed'], {}, '', `group-stopped,${bothStuck}`],
   ['crashes do not count in the last step of a rollback', ['crashing', 'crashing', 'goingBack'], {}, '', bothStuck],
+  [
+    'crashes count while upgrades wait behind a rollback',
+    ['crashing', 'crashing', 'goingBack', 'old'],
+    {},
+    '',
+    `group-stopped,${bothStuck}`,
+  ],
   ['crashes do not stop a rollback', ['crashing', 'crashing', 'ahead'], {}, '2', bothStuck],
   ['one failure does not stop the group', ['failed', 'old'], {}, '1', 'machine-stuck'],
   [
