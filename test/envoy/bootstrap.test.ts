@@ -10,10 +10,11 @@ import * as fc from 'fast-check';
 import { runProxy } from '../../src/apps/agent/agent.ts';
 import { fakeHost } from '../../src/apps/agent/testing/fake-host.ts';
 import { type Environment, environment, filesOf } from '../agree/environments.ts';
+import { listener } from '../xds/resources.ts';
 import { getOnce } from './load.ts';
 import { envoyBinary, envoyVersions } from './parts.ts';
 import { runConcurrently } from './run-concurrently.ts';
-import { timeLimit, waitUntilReady } from './scene.ts';
+import { timeLimit, until, waitUntilReady } from './scene.ts';
 import { startApp } from './servers.ts';
 import { inbound, newMesh, startPlane, startXdsScene } from './xds-scene.ts';
 
@@ -95,19 +96,37 @@ for (const version of envoyVersions) {
 }
 
 for (const version of envoyVersions)
-  starts(`Envoy ${version} answers a flood of its health port without the agent`, timeLimit, async (t) => {
-    const mesh = await newMesh();
-    const plane = await startPlane(t, mesh);
-    const scene = await startXdsScene(t, { mesh, version, port: plane.port, config: { customConfigFile: '' } });
-    plane.set(...inbound(scene.ports));
-    await waitUntilReady(scene);
-    scene.agent.process.kill('SIGSTOP');
-    const health = (): Promise<Response> => fetch(`http://127.0.0.1:${scene.ports.envoyStatus}/healthz/ready`);
-    const answers = Array.from({ length: 400 }, health);
-    const first = await Promise.race(answers).finally(() => scene.agent.process.kill('SIGCONT'));
-    assert.equal(await first.text(), 'local_rate_limited');
-    assert.deepEqual(new Set((await Promise.all(answers)).map(({ status }) => status)), new Set([200]));
-  });
+  starts(
+    `Envoy ${version} answers a flood of its health port, with 200 while the proxy is ready`,
+    timeLimit,
+    async (t) => {
+      const mesh = await newMesh();
+      const plane = await startPlane(t, mesh);
+      const config = { customConfigFile: '', terminationDrainDuration: '60s' };
+      const scene = await startXdsScene(t, { mesh, version, port: plane.port, config });
+      const { ports, agent } = scene;
+      const answersWith = (status: number) => async () => (await ownAnswer(ports.envoyStatus)) === status;
+      // Envoy opens its health port also if it has rejected its listeners.
+      plane.set(
+        ...inbound(ports).slice(0, 2),
+        listener('in', { port: ports.inbound, host: 'no-address', routes: 'in' }),
+      );
+      await until('Envoy answers 429 before it is ready', answersWith(429));
+      plane.set(...inbound(ports));
+      await until('Envoy answers 200', answersWith(200));
+      agent.process.kill('SIGTERM');
+      await until('Envoy answers 429 during the drain', answersWith(429));
+    },
+  );
+
+/** The status of an answer above the limit. */
+async function ownAnswer(port: number): Promise<number | undefined> {
+  const ask = async (): Promise<number | undefined> => {
+    const answer = await fetch(`http://127.0.0.1:${port}/healthz/ready`);
+    return (await answer.text()) === 'local_rate_limited' ? answer.status : undefined;
+  };
+  return (await Promise.all(Array.from({ length: 30 }, () => ask().catch(() => undefined)))).find(Boolean);
+}
 
 async function textAt(port: number, path: string): Promise<string> {
   return (await fetch(`http://127.0.0.1:${port}${path}`)).text();

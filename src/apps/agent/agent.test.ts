@@ -35,7 +35,11 @@ test('the agent starts Envoy, logs when it is ready, drains it after SIGTERM, an
   assert.deepEqual(host.signals, ['15000 SIGTERM']);
   assert.deepEqual(
     host.requests.filter((line) => line.includes('POST')),
-    ['10000 POST 15000 /drain_listeners?inboundonly&graceful'],
+    [
+      '0 POST 15000 /runtime_modify?fairway.ready_status=429',
+      '10000 POST 15000 /drain_listeners?inboundonly&graceful',
+      '10000 POST 15000 /runtime_modify?fairway.ready_status=0',
+    ],
   );
   assert.equal(host.written.has('/etc/p/envoy.pid'), false);
   assert.deepEqual(messages(host.lines), [

@@ -185,14 +185,15 @@ for (const name of ['AWS_REGION', 'AWS_ACCESS_KEY_ID'])
     assert.match(await run('init', 2), /hint: set AWS_REGION and the credentials/);
   });
 
-for (const [kind, prefix, hint] of [
-  ['a web server', origin, /that you may read the store/],
-  ['S3', 's3://bucket', /hint: allow .*s3:ListBucket/],
+for (const [kind, prefix, status, hint] of [
+  ['a web server', origin, 403, /that you may read the store/],
+  ['S3', 's3://bucket', 403, /hint: allow .*s3:ListBucket/],
+  ['S3', 's3://bucket', 301, /hint: set AWS_REGION to the region of the bucket/],
 ] as const)
-  test(`the hint for HTTP 403 from ${kind} mentions the right to read`, async () => {
+  test(`the hint for HTTP ${status} from ${kind} names the remedy`, async () => {
     useStore(prefix);
     await run('init');
-    intercept = answerWith(403);
+    intercept = answerWith(status);
     assert.match(await run('publish', 2), hint);
   });
 

@@ -8,8 +8,15 @@ const generatedPath = '/etc/p/envoy-rev.json';
 const istio = './var/lib/istio/envoy/envoy_bootstrap_tmpl.json';
 const env = { PROXY_CONFIG: '{"configPath":"/etc/p"}', POD_NAME: 'a', POD_NAMESPACE: 'shop' };
 
-const healthPort = (more = ''): string =>
-  `{ "stat_prefix": "agent", "route_config": {}, "http_filters": [{ "name": "router" }]${more} }`;
+const healthPort = `"admin_layer": {}, "stat_prefix": "agent",
+  "route_config": { "routes": [{ "match": {}, "route": { "cluster": "agent" } }] },
+  "http_filters": [{ "name": "envoy.filters.http.router" }]`;
+const changedPorts = [
+  ['own answers', `${healthPort}, "localReplyConfig": {}`],
+  ['a further route', healthPort.replace('"routes": [', '"routes": [{ "match": {} }, ')],
+  ['a further filter', healthPort.replace('"http_filters": [', '"http_filters": [{ "name": "own" }, ')],
+  ['no admin layer', healthPort.replace('admin_layer', 'static_layer')],
+] as const;
 
 const rows: readonly (readonly [
   what: string,
@@ -25,16 +32,19 @@ const rows: readonly (readonly [
   ["Istio's template, if it exists", { files: { [istio]: 'istio {{ .nodeID }}' } }, generatedPath, /^istio sidecar~/],
   [
     'a limit for its health port',
-    { files: { [istio]: healthPort() } },
+    { files: { [istio]: healthPort } },
     generatedPath,
-    /"local_reply_config": .*"status_code":200.*"http_filters": \[.*"max_tokens":100.*,\{ "name": "router" \}\]/,
+    /"local_reply_config": .*"status_code":200.*"http_filters": \[.*"max_tokens":20.*,\{ "name": "envoy/s,
   ],
-  [
-    'no limit for a template that changes local replies',
-    { files: { [istio]: healthPort(', "localReplyConfig": {}') } },
-    generatedPath,
-    /"http_filters": \[\{ "name": "router"/,
-  ],
+  ...changedPorts.map(
+    ([what, text]) =>
+      [
+        `no limit for a template with ${what}`,
+        { files: { [istio]: text } },
+        generatedPath,
+        /^(?!.*max_tokens)/s,
+      ] as const,
+  ),
   [
     'a template in a flag',
     { args: ['--templateFile=/t'], files: { '/t': 'flag', [istio]: 'i' } },

@@ -1,9 +1,11 @@
 // Envoy as the agent runs it: an Envoy that an earlier agent left behind is stopped, the bootstrap is written, Envoy is
 // started and supervised until it exits.
+import { healthAnswerPath } from '../../../core/sidecar/bootstrap/index.ts';
 import { isTerminating, type ProxyInput, type Readiness } from '../../../core/sidecar/proxy/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import { removeBootstrap, writeBootstrap } from '../bootstrap/bootstrap-file.ts';
 import type { Context } from '../part.ts';
+import { type Admin, requestAdmin } from './admin.ts';
 import type { EnvoyOptions } from './options.ts';
 import { stopOldEnvoy } from './pid-file.ts';
 import { type AgentFacts, readinessCheck } from './readiness.ts';
@@ -64,15 +66,27 @@ function trackReadiness(
   const createdMs = host.clock.nowMs();
   let readyAfterMs: number | undefined;
   const check = readinessCheck({ host, admin, isTerminating: () => isTerminating(envoy.state()), agentFacts });
+  const setHealthAnswer = healthAnswerSetter(host, admin);
   const readiness = async (): Promise<Readiness> => {
     if (!envoy.isStarted()) return { ready: false, reason: 'Envoy has not been started yet' };
     const verdict = await check();
+    setHealthAnswer(verdict.ready);
     if (verdict.ready) readyAfterMs ??= host.clock.nowMs() - createdMs;
     // Before the caller learns it, because SIGTERM may follow at once.
     if (verdict.ready && envoy.state().at === 'starting') envoy.feed({ kind: 'ready' });
     return verdict;
   };
   return { readiness, readyAfterMs: () => readyAfterMs };
+}
+
+/** Passes changes of the readiness on to Envoy, for its own answers during a flood. Such a flood causes a check at least every second. */
+function healthAnswerSetter(host: Host, admin: Admin): (isReady: boolean) => void {
+  let wasReady = false;
+  return (isReady) => {
+    if (isReady === wasReady) return;
+    wasReady = isReady;
+    void requestAdmin(host, { method: 'POST', admin, path: healthAnswerPath(isReady), timeoutMs: 30_000 });
+  };
 }
 
 /**

@@ -23,8 +23,7 @@ export function chooseMachines(group: Group): Choice {
   const { machines, target, isPaused } = group;
   const pending = machines.filter((each) => needsUpdate(each, target));
   const returning = pending.filter(rollbackTest(target, group.fleet));
-  const isUpgrading = returning.length === 0 && (pending.length > 0 || machines.some(isUpgradingTo(target)));
-  const failed = failedMachines(group, isUpgrading);
+  const failed = failedMachines(group, returning.length === 0 && (pending.length > 0 || isUpgrading(group)));
   const isStopped = hasTooManyFailures(group, failed);
   // The labels of a machine without an entry are not known, so the whole group waits.
   const lost = returning.length > 0 ? [] : lostProblems(group, pending);
@@ -46,10 +45,10 @@ export function chooseMachines(group: Group): Choice {
   };
 }
 
-/** The machine has the target's tag from an upgrade, but still serves another revision. */
-function isUpgradingTo(target: string): (machine: Machine) => boolean {
-  return (each) =>
-    revisionOf(each) === target && (each.report?.serving ?? target) !== target && !updateStartOf(each).isRollback;
+/** Whether a machine has the target's tag from an upgrade, but still serves another revision. */
+function isUpgrading({ machines, target }: Group): boolean {
+  const tagged = machines.filter((each) => revisionOf(each) === target && !updateStartOf(each).isRollback);
+  return tagged.some(({ report }) => (report?.serving ?? target) !== target);
 }
 
 /** Crashes count only in an upgrade. In a rollback, a machine that has never left the old revision looks like one that was upgraded to it. */
