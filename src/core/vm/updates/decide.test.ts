@@ -388,9 +388,9 @@ test('a machine that still drains leaves the revision of its tag', () => {
   assert.equal(updateTags(draining, '1-3', nowMs, undefined)[tagKeys.previous], '1-2');
 });
 
-test('a rollback that has failed is repeated after two minutes, within its limit', () => {
+test('a rollback that has failed is repeated after three minutes, within its limit', () => {
   const machines = machinesOf(['notBack', 'notBack']);
-  const early = decideUpdates(machines, usual, nowMs - 90_000);
+  const early = decideUpdates(machines, usual, nowMs - 30_000);
   assert.deepEqual([early.changes, early.problems.map(({ code }) => code)], [[], ['machine-stuck', 'machine-stuck']]);
   assert.deepEqual(decideUpdates(machines, { ...usual, isPaused: true }, nowMs).changes, []);
   const reset = decideUpdates(machines, usual, nowMs).changes.map(({ machine, tags }) => ({

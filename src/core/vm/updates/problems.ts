@@ -43,7 +43,7 @@ export function crashProblem(machine: Machine, { name, target }: Group): UpdateP
 function hintFor(machine: Machine): string {
   if (hasFailedRollback(machine)) {
     const unpin = machine.report?.pinned === undefined ? '' : ' and run `mxagent unpin`';
-    return `remove the cause${unpin}; the mover repeats the rollback`;
+    return `remove the cause (for example, an istiod that is down)${unpin}; the mover repeats the rollback`;
   }
   const inspect = 'run `mxagent status` on the machine';
   if (updateOf(machine) !== 'failed') return inspect;

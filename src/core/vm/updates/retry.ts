@@ -3,7 +3,8 @@
 // which changes no proxy. A later pass then begins the rollback within its limit.
 import { type Machine, revisionOf, type Tags, tagKeys, updateOf, updateStartOf } from './machine.ts';
 
-const [shortestPauseMs, longestPauseMs] = [2 * 60_000, 30 * 60_000];
+/** From the start of an attempt. mxagent waits two minutes for a proxy, so a shorter pause would hide its failure. */
+const [shortestPauseMs, longestPauseMs] = [3 * 60_000, 30 * 60_000];
 
 /** It also counts as a rollback if a person has set the tag to the previous revision. */
 export function hasFailedRollback(machine: Machine): boolean {
