@@ -97,7 +97,7 @@ for (const version of envoyVersions) {
 
 for (const version of envoyVersions)
   starts(
-    `Envoy ${version} answers a flood of its health port, with 200 while the proxy is ready`,
+    `Envoy ${version} answers a flood of its health port itself, but only while the proxy is ready`,
     timeLimit,
     async (t) => {
       const mesh = await newMesh();
@@ -105,27 +105,29 @@ for (const version of envoyVersions)
       const config = { customConfigFile: '', terminationDrainDuration: '60s' };
       const scene = await startXdsScene(t, { mesh, version, port: plane.port, config });
       const { ports, agent } = scene;
-      const answersWith = (status: number) => async () => (await ownAnswer(ports.envoyStatus)) === status;
+      const floodGets = (expected: string) => async () => (await answersTo(ports.envoyStatus)) === expected;
       // Envoy opens its health port also if it has rejected its listeners.
       plane.set(
         ...inbound(ports).slice(0, 2),
         listener('in', { port: ports.inbound, host: 'no-address', routes: 'in' }),
       );
-      await until('Envoy answers 429 before it is ready', answersWith(429));
+      await until('all requests reach the agent', floodGets('503'));
       plane.set(...inbound(ports));
-      await until('Envoy answers 200', answersWith(200));
+      await until('Envoy answers some', floodGets('200, 200 local_rate_limited'));
       agent.process.kill('SIGTERM');
-      await until('Envoy answers 429 during the drain', answersWith(429));
+      await until('all requests reach the draining agent', floodGets('503'));
     },
   );
 
-/** The status of an answer above the limit. */
-async function ownAnswer(port: number): Promise<number | undefined> {
-  const ask = async (): Promise<number | undefined> => {
+/** The different answers to 50 requests at once. */
+async function answersTo(port: number): Promise<string> {
+  const ask = async (): Promise<string> => {
     const answer = await fetch(`http://127.0.0.1:${port}/healthz/ready`);
-    return (await answer.text()) === 'local_rate_limited' ? answer.status : undefined;
+    const text = await answer.text();
+    return text === 'local_rate_limited' ? `${answer.status} ${text}` : String(answer.status);
   };
-  return (await Promise.all(Array.from({ length: 30 }, () => ask().catch(() => undefined)))).find(Boolean);
+  const answers = await Promise.all(Array.from({ length: 50 }, () => ask().catch(String)));
+  return [...new Set(answers)].sort().join(', ');
 }
 
 async function textAt(port: number, path: string): Promise<string> {

@@ -36,9 +36,9 @@ test('the agent starts Envoy, logs when it is ready, drains it after SIGTERM, an
   assert.deepEqual(
     host.requests.filter((line) => line.includes('POST')),
     [
-      '0 POST 15000 /runtime_modify?fairway.ready_status=429',
+      '0 POST 15000 /runtime_modify?fairway.health_limit=100',
       '10000 POST 15000 /drain_listeners?inboundonly&graceful',
-      '10000 POST 15000 /runtime_modify?fairway.ready_status=0',
+      '10000 POST 15000 /runtime_modify?fairway.health_limit=0',
     ],
   );
   assert.equal(host.written.has('/etc/p/envoy.pid'), false);

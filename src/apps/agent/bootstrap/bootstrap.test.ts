@@ -8,14 +8,13 @@ const generatedPath = '/etc/p/envoy-rev.json';
 const istio = './var/lib/istio/envoy/envoy_bootstrap_tmpl.json';
 const env = { PROXY_CONFIG: '{"configPath":"/etc/p"}', POD_NAME: 'a', POD_NAMESPACE: 'shop' };
 
-const healthPort = `"admin_layer": {}, "stat_prefix": "agent",
+const healthPort = `"stat_prefix": "agent",
   "route_config": { "routes": [{ "match": {}, "route": { "cluster": "agent" } }] },
   "http_filters": [{ "name": "envoy.filters.http.router" }]`;
 const changedPorts = [
   ['own answers', `${healthPort}, "localReplyConfig": {}`],
   ['a further route', healthPort.replace('"routes": [', '"routes": [{ "match": {} }, ')],
   ['a further filter', healthPort.replace('"http_filters": [', '"http_filters": [{ "name": "own" }, ')],
-  ['no admin layer', healthPort.replace('admin_layer', 'static_layer')],
 ] as const;
 
 const rows: readonly (readonly [

@@ -1,6 +1,6 @@
 // Envoy as the agent runs it: an Envoy that an earlier agent left behind is stopped, the bootstrap is written, Envoy is
 // started and supervised until it exits.
-import { healthAnswerPath } from '../../../core/sidecar/bootstrap/index.ts';
+import { healthLimitPath } from '../../../core/sidecar/bootstrap/index.ts';
 import { isTerminating, type ProxyInput, type Readiness } from '../../../core/sidecar/proxy/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import { removeBootstrap, writeBootstrap } from '../bootstrap/bootstrap-file.ts';
@@ -40,7 +40,6 @@ export function createEnvoy(options: EnvoyOptions, context: Context, hooks: Envo
   const tracked = trackReadiness(options, context, envoy, hooks.agentFacts);
   return {
     ...tracked,
-    feed: envoy.feed,
     stopOld: () => stopOldEnvoy(context, pidFile),
     start: () => {
       const problem = writeBootstrap(bootstrap, host);
@@ -62,30 +61,34 @@ function trackReadiness(
   { host }: Context,
   envoy: Supervisor,
   agentFacts: EnvoyHooks['agentFacts'],
-): Pick<Proxy, 'readiness' | 'readyAfterMs'> {
+): Pick<Proxy, 'readiness' | 'readyAfterMs' | 'feed'> {
   const createdMs = host.clock.nowMs();
   let readyAfterMs: number | undefined;
   const check = readinessCheck({ host, admin, isTerminating: () => isTerminating(envoy.state()), agentFacts });
-  const setHealthAnswer = healthAnswerSetter(host, admin);
+  const limitHealthPort = healthLimitSwitch(host, admin);
   const readiness = async (): Promise<Readiness> => {
     if (!envoy.isStarted()) return { ready: false, reason: 'Envoy has not been started yet' };
     const verdict = await check();
-    setHealthAnswer(verdict.ready);
+    limitHealthPort(verdict.ready);
     if (verdict.ready) readyAfterMs ??= host.clock.nowMs() - createdMs;
     // Before the caller learns it, because SIGTERM may follow at once.
     if (verdict.ready && envoy.state().at === 'starting') envoy.feed({ kind: 'ready' });
     return verdict;
   };
-  return { readiness, readyAfterMs: () => readyAfterMs };
+  const feed = (input: ProxyInput): void => {
+    envoy.feed(input);
+    if (isTerminating(envoy.state())) limitHealthPort(false);
+  };
+  return { readiness, readyAfterMs: () => readyAfterMs, feed };
 }
 
-/** Passes changes of the readiness on to Envoy, for its own answers during a flood. Such a flood causes a check at least every second. */
-function healthAnswerSetter(host: Host, admin: Admin): (isReady: boolean) => void {
-  let wasReady = false;
-  return (isReady) => {
-    if (isReady === wasReady) return;
-    wasReady = isReady;
-    void requestAdmin(host, { method: 'POST', admin, path: healthAnswerPath(isReady), timeoutMs: 30_000 });
+/** While the limit is on, Envoy answers a flood with 200. If the request fails, Envoy keeps its setting. */
+function healthLimitSwitch(host: Host, admin: Admin): (isOn: boolean) => void {
+  let wasOn = false;
+  return (isOn) => {
+    if (isOn === wasOn) return;
+    wasOn = isOn;
+    void requestAdmin(host, { method: 'POST', admin, path: healthLimitPath(isOn), timeoutMs: 30_000 });
   };
 }
 

@@ -3,7 +3,7 @@
 export { familyOf } from './addresses.ts';
 export { defaultBootstrap } from './default-bootstrap.ts';
 export { grpcBootstrap, grpcFiles } from './grpc.ts';
-export { healthAnswerPath } from './health-limit.ts';
+export { healthLimitPath } from './health-limit.ts';
 export { buildNode, domainOf, type Node, type NodeSources, nodeId, noPlatform, type Platform } from './node.ts';
 export { type BootstrapParameters, type BootstrapSources, bootstrapParameters } from './parameters.ts';
 export {
