@@ -109,7 +109,7 @@ for (const version of envoyVersions)
       // Envoy opens its health port also if it has rejected its listeners.
       plane.set(
         ...inbound(ports).slice(0, 2),
-        listener('in', { port: ports.inbound, host: 'no-address', routes: 'in' }),
+        listener('in', { port: ports.inbound, host: 'no-address', routes: 'in', direction: 'inbound' }),
       );
       await until('all requests reach the agent', floodGets('503'));
       plane.set(...inbound(ports));

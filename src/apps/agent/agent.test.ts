@@ -185,6 +185,31 @@ for (const [what, socket, args, waits] of [
     assert.equal(await code, 0);
   });
 
+for (const [what, ticksPerPoll, args, waits] of [
+  ['is busy', 150, [], true],
+  ['hangs', 0, [], false],
+  ['is busy, with --compat istio', 150, ['--compat', 'istio'], false],
+] as const)
+  test(`exit on zero ${waits ? 'waits' : 'does not wait'} for the counters of an Envoy that ${what}`, async () => {
+    let ticks = 0;
+    const host = fakeHost({
+      fetch: (request) => {
+        ticks += ticksPerPoll;
+        host.files.write('/proc/4711/task/4711/stat', `4711 (envoy) R 1 1 1 0 -1 0 0 0 0 0 ${ticks} 7 0 0`);
+        const timeOut = { kind: 'failed', problem: 'no response within 2000 ms' } as const;
+        return request.path.includes('downstream') ? timeOut : readyEnvoy(request);
+      },
+    });
+    const podEnv = { ...env, EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true', FAIRWAY_DRAIN_DEADLINE: '60s' };
+    const code = runProxy(['sidecar', ...args], podEnv, host);
+    await host.advance(0);
+    host.terminate();
+    await host.advance(50_000);
+    assert.equal(host.signals.length === 0, waits);
+    await host.advance(12_000);
+    assert.equal(await code, 0);
+  });
+
 test('Envoy runs until the processes of other containers have ended, if the pod shares them', async () => {
   const host = fakeHost({ othersRun: (nowMs) => nowMs < 12_100 });
   const code = runProxy(['sidecar'], { ...env, ISTIO_META_POD_PORTS: '[{"containerPort":8080}]' }, host);

@@ -2,21 +2,14 @@
 // and wakes it when it is due. All decisions are in core/sidecar/proxy/machine.ts.
 import {
   beginProxy,
-  connectionTables,
-  countActive,
   countOutbound,
-  countQuery,
   dueAtMs,
   logLine,
-  needsSendQueues,
   type ProxyEffect,
   type ProxyEvent,
   type ProxyInput,
   type ProxyState,
-  type Reading,
-  readSendQueues,
   terminationMessage,
-  trafficPorts,
   transition,
 } from '../../../core/sidecar/proxy/index.ts';
 import type { Host } from '../../../ports/host.ts';
@@ -24,6 +17,7 @@ import type { Child } from '../../../ports/processes.ts';
 import { probeSource } from '../addresses.ts';
 import type { Context } from '../part.ts';
 import { requestAdmin } from './admin.ts';
+import { count, readTables } from './count.ts';
 import type { EnvoyOptions } from './options.ts';
 import { writePidFile } from './pid-file.ts';
 
@@ -40,7 +34,6 @@ export interface Supervisor {
 type Feed = Supervisor['feed'];
 
 const drainTimeoutMs = 5000;
-const countTimeoutMs = 2000;
 const dialTimeoutMs = 900;
 const checkFilesEveryMs = 50;
 const checkProcessesEveryMs = 250;
@@ -80,7 +73,7 @@ export function supervise(options: EnvoyOptions, context: Context, closeStatusPo
         void requestDrain(host, admin, effect.path).then((problem) => feed({ kind: 'drain-answered', problem }));
         break;
       case 'count':
-        void count(options, host, effect.unit).then((reading) => feed({ kind: 'counted', reading }));
+        void count(options, host, { ...effect, pid: child?.pid }).then((reading) => feed({ kind: 'counted', reading }));
         break;
       case 'dial':
         void dial(host, options.appHosts, effect.ports).then(feed);
@@ -130,10 +123,6 @@ async function dial(host: Host, appHosts: readonly string[], ports: readonly num
   return { kind: 'dialled', open, outbound: countOutbound(readTables(host)) };
 }
 
-function readTables({ files }: Host): string {
-  return connectionTables.map((path) => files.read(path) ?? '').join('\n');
-}
-
 function logNote({ terminationLog }: EnvoyOptions, { host, log }: Context, note: ProxyEvent): void {
   const { level, message, fields } = logLine(note);
   log(level, message, fields);
@@ -145,19 +134,6 @@ function logNote({ terminationLog }: EnvoyOptions, { host, log }: Context, note:
 async function requestDrain(host: Host, admin: EnvoyOptions['admin'], path: string): Promise<string | undefined> {
   const response = await requestAdmin(host, { method: 'POST', admin, path, timeoutMs: drainTimeoutMs });
   return response.kind === 'failed' ? response.problem : undefined;
-}
-
-async function count(
-  { admin, ownListeners, policy }: EnvoyOptions,
-  host: Host,
-  unit: 'connections' | 'requests',
-): Promise<Reading> {
-  const path = countQuery(unit);
-  const response = await requestAdmin(host, { method: 'GET', admin, path, timeoutMs: countTimeoutMs });
-  if (response.kind === 'failed') return response;
-  const reading = countActive(response.text, unit, ownListeners);
-  if (!needsSendQueues(policy, reading)) return reading;
-  return readSendQueues(readTables(host), trafficPorts(response.text, ownListeners));
 }
 
 /** A port is treated as closed only if every address refuses connections, because a time-out may mean a full backlog. */

@@ -7,8 +7,8 @@ export type Reading =
   | { readonly kind: 'active'; readonly count: number; readonly skipped: readonly string[] }
   /** The answer was empty: the counter was never used, or Envoy does not emit it. */
   | { readonly kind: 'absent' }
-  /** A time-out, a refused connection, or a status other than 200. */
-  | { readonly kind: 'failed'; readonly problem: string };
+  /** A time-out, a refused connection, or a status other than 200. `isBusy`: Envoy's main thread worked during a time-out. */
+  | { readonly kind: 'failed'; readonly problem: string; readonly isBusy?: boolean };
 
 export interface OwnListeners {
   /** Ports of the agent's bootstrap on wildcard and loopback addresses: 15021, 15090, secure metrics. */

@@ -79,7 +79,9 @@ export function applyReading(
         [{ kind: 'counter-missing', neverConnected: policy.emitsAllCounters }],
       ];
     case 'failed': {
-      const consecutiveErrors = traffic.consecutiveErrors + 1;
+      // A large push can block the admin port for minutes, while the worker threads serve their connections.
+      const isBusy = reading.isBusy === true && policy.enabled['drain-deadline'];
+      const consecutiveErrors = isBusy ? 0 : traffic.consecutiveErrors + 1;
       const events: ProxyEvent[] = [{ kind: 'count-failed', problem: reading.problem, errors: consecutiveErrors }];
       if (consecutiveErrors >= maxConsecutiveErrors) return [{ kind: 'ended', because: 'counting-failed' }, events];
       return [{ kind: 'due', atMs, consecutiveErrors, active: traffic.active, consecutiveZeros: 0 }, events];
