@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settle } from 'node:timers/promises';
 import { fakeHost } from '../testing/fake-host.ts';
-import { maxQueued, queryQueue } from './query-queue.ts';
+import { maxBytes, maxQueued, queryQueue } from './query-queue.ts';
 
 test('each turn starts one query, in their order, and a full queue drops queries', async () => {
   const [turns, started]: [(() => void)[], number[]] = [[], []];
@@ -19,4 +19,12 @@ test('each turn starts one query, in their order, and a full queue drops queries
   while (turns.length > 0) turns.shift()?.();
   await settle();
   assert.equal(started.length, maxQueued);
+});
+
+test('large queries are dropped while the unanswered ones use up the limit for bytes', async () => {
+  const clock = { ...fakeHost({}).clock, nextTurn: setImmediate };
+  const { respond } = queryQueue((_, bytes) => Promise.resolve(bytes), { clock });
+  const ask = async (): Promise<boolean> => (await respond('tcp', new Uint8Array(maxBytes / 2))) !== undefined;
+  assert.deepEqual(await Promise.all([ask(), ask(), ask()]), [true, true, false]);
+  assert.equal(await ask(), true);
 });

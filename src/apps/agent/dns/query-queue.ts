@@ -5,6 +5,8 @@ import type { Responder } from './responder.ts';
 
 /** Further queries are dropped, as by a full socket buffer. */
 export const maxQueued = 2048;
+/** Of all queries without an answer. Nearly all have less than 512 bytes, but a flood can use 64 KB for each. */
+export const maxBytes = 4 * 2 ** 20;
 const checkIdleEveryMs = 10;
 
 export interface QueryQueue extends Pick<Responder, 'respond'> {
@@ -14,7 +16,7 @@ export interface QueryQueue extends Pick<Responder, 'respond'> {
 
 export function queryQueue(respond: Responder['respond'], { clock }: Pick<Host, 'clock'>): QueryQueue {
   const queued: (() => void)[] = [];
-  let unanswered = 0;
+  let [unanswered, unansweredBytes] = [0, 0];
   const startNext = (): void => {
     queued.shift()?.();
     if (queued.length > 0) clock.nextTurn(startNext);
@@ -24,11 +26,15 @@ export function queryQueue(respond: Responder['respond'], { clock }: Pick<Host, 
   return {
     whenIdle,
     respond: async (transport, bytes) => {
-      if (queued.length >= maxQueued) return undefined;
+      if (queued.length >= maxQueued || unansweredBytes + bytes.length > maxBytes) return undefined;
       unanswered++;
+      unansweredBytes += bytes.length;
       if (queued.length === 0) clock.nextTurn(startNext);
       await new Promise<void>((start) => void queued.push(start));
-      return await respond(transport, bytes).finally(() => unanswered--);
+      return await respond(transport, bytes).finally(() => {
+        unanswered--;
+        unansweredBytes -= bytes.length;
+      });
     },
   };
 }
