@@ -200,13 +200,14 @@ for (const [what, ticksPerPoll, args, waits] of [
         return request.path.includes('downstream') ? timeOut : readyEnvoy(request);
       },
     });
-    const podEnv = { ...env, EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true', FAIRWAY_DRAIN_DEADLINE: '60s' };
+    const podEnv = { ...env, EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true', FAIRWAY_DRAIN_DEADLINE: '10m' };
     const code = runProxy(['sidecar', ...args], podEnv, host);
     await host.advance(0);
     host.terminate();
     await host.advance(50_000);
     assert.equal(host.signals.length === 0, waits);
-    await host.advance(12_000);
+    await host.advance(20_000);
+    assert.notEqual(host.signals.length, 0, 'the wait ends after 60 polls');
     assert.equal(await code, 0);
   });
 

@@ -8,8 +8,8 @@ import type { Running } from './running.ts';
 
 for (const [what, delaysMs, expectedMs] of [
   ['at once if Envoy is idle', [], [0]],
-  ['when Envoy has processed all parts of a push', [17_000, 4000], [21_000]],
-  ['never if Envoy hangs', Array.from({ length: 10 }, () => 60_000), []],
+  ['when Envoy has processed all parts of a push', [17_000, 6000, 1500], [24_500]],
+  ['after ten minutes if Envoy hangs', Array.from({ length: 10 }, () => 60_000), [600_000]],
 ] as const)
   test(`a proxy is asked to connect again ${what}`, async () => {
     const [fake, left] = [fakeHost(), [...delaysMs]];

@@ -3,8 +3,8 @@ import type { Host } from '../../../ports/host.ts';
 import { portsOf } from './layout.ts';
 import { fetchAdmin, type Running } from './running.ts';
 
-/** An Envoy that answers later is processing a push. */
-const promptMs = 1000;
+/** An Envoy that answers within this time can also open a stream before istiod removes the entry. */
+const promptMs = 5000;
 const longestBusyMs = 10 * 60_000;
 
 /**
@@ -13,21 +13,21 @@ const longestBusyMs = 10 * 60_000;
  */
 export async function register(host: Host, { slot }: Running): Promise<void> {
   const to = { host: '127.0.0.1', port: portsOf(slot).status, path: '/reconnect' };
-  if (await awaitIdleEnvoy(host, slot)) await host.net.fetch({ ...to, method: 'POST', timeoutMs: 2000 });
+  await awaitIdleEnvoy(host, slot);
+  await host.net.fetch({ ...to, method: 'POST', timeoutMs: 2000 });
 }
 
 /**
  * Only Envoy's main thread opens the next stream. If a large push blocked it for 10 s after the end of its stream, istiod would remove
- * the WorkloadEntry. Returns false if Envoy stays busy.
+ * the WorkloadEntry.
  */
-async function awaitIdleEnvoy(host: Host, slot: number): Promise<boolean> {
+async function awaitIdleEnvoy(host: Host, slot: number): Promise<void> {
   const { nowMs } = host.clock;
   for (const endMs = nowMs() + longestBusyMs; nowMs() < endMs; ) {
     const sentMs = nowMs();
     await fetchAdmin(host, slot, { method: 'GET', path: '/ready', timeoutMs: 60_000 });
-    if (nowMs() - sentMs < promptMs) return true;
+    if (nowMs() - sentMs < promptMs) return;
   }
-  return false;
 }
 
 /**

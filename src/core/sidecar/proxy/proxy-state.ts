@@ -44,6 +44,8 @@ export type TrafficWatch =
 /** What the polls of Envoy's counters have returned so far. */
 interface PollResults {
   readonly consecutiveErrors: number;
+  /** Those of the errors during which Envoy was busy. */
+  readonly busyPolls?: number;
   readonly active: number | undefined;
   /** Starts above zero, so that the first poll alone can end the drain. */
   readonly consecutiveZeros: number;

@@ -6,6 +6,7 @@ import type { Reading } from './stats.ts';
 
 type TrafficEnd = 'nothing-active' | 'time-is-over' | 'counter-missing' | 'counting-failed';
 type Due = Extract<TrafficWatch, { kind: 'due' }>;
+type Failed = Extract<Reading, { kind: 'failed' }>;
 type Pending = Extract<TrafficWatch, { kind: 'pending' }>;
 
 /** Between two polls, as in Istio's agent, and after a failed one. */
@@ -18,6 +19,8 @@ const promptPollIntervalMs = 250;
  */
 const delayPerPollMs = 10;
 const maxConsecutiveErrors = 5;
+/** Two minutes. An Envoy that stays busy does not close its ports either. */
+const maxBusyPolls = 60;
 
 interface WatchStart {
   readonly deadlineStartMs: number;
@@ -53,8 +56,8 @@ export function trafficEndReason(policy: ProxyPolicy, traffic: TrafficWatch): Tr
   return traffic.kind === 'due' && traffic.consecutiveZeros >= requiredZeros(policy) ? 'nothing-active' : undefined;
 }
 
-export function markPending({ consecutiveErrors, active, consecutiveZeros }: Due, nowMs: number): Pending {
-  return { kind: 'pending', requestedMs: nowMs, consecutiveErrors, active, consecutiveZeros };
+export function markPending({ atMs: _, ...results }: Due, nowMs: number): Pending {
+  return { ...results, kind: 'pending', requestedMs: nowMs };
 }
 
 interface Answer {
@@ -78,15 +81,25 @@ export function applyReading(
         afterMissingCounter(policy, sigtermMs, atMs),
         [{ kind: 'counter-missing', neverConnected: policy.emitsAllCounters }],
       ];
-    case 'failed': {
-      // A large push can block the admin port for minutes, while the worker threads serve their connections.
-      const isBusy = reading.isBusy === true && policy.enabled['drain-deadline'];
-      const consecutiveErrors = isBusy ? 0 : traffic.consecutiveErrors + 1;
-      const events: ProxyEvent[] = [{ kind: 'count-failed', problem: reading.problem, errors: consecutiveErrors }];
-      if (consecutiveErrors >= maxConsecutiveErrors) return [{ kind: 'ended', because: 'counting-failed' }, events];
-      return [{ kind: 'due', atMs, consecutiveErrors, active: traffic.active, consecutiveZeros: 0 }, events];
-    }
+    case 'failed':
+      return afterFailure(policy, traffic, reading, atMs);
   }
+}
+
+/** A large push can block the admin port for a minute, while the worker threads serve their connections. */
+function afterFailure(
+  policy: ProxyPolicy,
+  traffic: Pending,
+  failed: Failed,
+  atMs: number,
+): [TrafficWatch, ProxyEvent[]] {
+  const isBusy = failed.isBusy === true && policy.enabled['drain-deadline'];
+  const consecutiveErrors = traffic.consecutiveErrors + 1;
+  const busyPolls = (traffic.busyPolls ?? 0) + Number(isBusy);
+  const events: ProxyEvent[] = [{ kind: 'count-failed', problem: failed.problem, errors: consecutiveErrors }];
+  if (consecutiveErrors - busyPolls >= maxConsecutiveErrors || busyPolls >= maxBusyPolls)
+    return [{ kind: 'ended', because: 'counting-failed' }, events];
+  return [{ kind: 'due', atMs, consecutiveErrors, busyPolls, active: traffic.active, consecutiveZeros: 0 }, events];
 }
 
 function afterCount(policy: ProxyPolicy, traffic: Pending, active: number, nowMs: number): Due {
