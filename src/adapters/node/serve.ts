@@ -26,7 +26,7 @@ const longestRequestMs = 10_000;
 const longestAnswerMs = 60_000;
 /** A connection uses up to 50 KB. */
 const maxConnections = 4000;
-/** With a custom bootstrap, Envoy forwards up to 1,024 requests at once from its health port. With Node's 511, the kernel would drop the kubelet's connection. */
+/** Without its limit, Envoy forwards up to 1,024 requests at once from its health port. With Node's 511, the kernel would drop the kubelet's connection. */
 const backlog = 4096;
 
 /**

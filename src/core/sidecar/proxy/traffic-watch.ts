@@ -56,7 +56,8 @@ export function trafficEndReason(policy: ProxyPolicy, traffic: TrafficWatch): Tr
   return traffic.kind === 'due' && traffic.consecutiveZeros >= requiredZeros(policy) ? 'nothing-active' : undefined;
 }
 
-export function markPending({ atMs: _, ...results }: Due, nowMs: number): Pending {
+export function markPending(traffic: Due, nowMs: number): Pending {
+  const { atMs: _, ...results } = traffic;
   return { ...results, kind: 'pending', requestedMs: nowMs };
 }
 
