@@ -3,13 +3,34 @@ import { findRejection, findSameHostDefect, type ReadAdmin } from '../../shared/
 
 /** After this time without readiness, a rejection counts even if the old proxy has had one too. */
 const patienceMs = 5000;
+/** A comparison with a silent proxy takes up to 50 s, and the new proxy has two minutes. */
+const lastRepeatMs = 65_000;
 const noAnswers: ReadAdmin = () => Promise.resolve();
 
-/** Undefined without a defect, and null if a proxy does not answer. */
-export function findJoiningDefect(
-  proxies: Readonly<Record<'old' | 'fresh', ReadAdmin>>,
-  { hasStarted, waitedMs }: { readonly hasStarted: boolean; readonly waitedMs: number },
-): Promise<string | undefined | null> {
-  const old = waitedMs < patienceMs ? proxies.old : noAnswers;
-  return (hasStarted ? findSameHostDefect(proxies) : findRejection({ ...proxies, old })).catch(() => null);
+type Proxies = Readonly<Record<'old' | 'fresh', ReadAdmin>>;
+
+interface Joining {
+  readonly hasStarted: boolean;
+  /** The time since the start of the new proxy. */
+  readonly waitedMs: () => number;
+  /** Whether the old proxy has answered during this change. Then it is probably busy, and does not hang. */
+  readonly wasOldAlive: () => boolean;
+}
+
+/** Undefined without a defect, and null if a proxy does not answer and the comparison has to be repeated. */
+export function findJoiningDefect(proxies: Proxies, joining: Joining): Promise<string | undefined | null> {
+  const old = joining.waitedMs() < patienceMs ? proxies.old : noAnswers;
+  return (joining.hasStarted ? compare(proxies, joining) : findRejection({ ...proxies, old })).catch(() => null);
+}
+
+/** The comparison skips what the old proxy does not answer, so that a proxy that hangs can be replaced. */
+async function compare({ old, fresh }: Proxies, { waitedMs, wasOldAlive }: Joining) {
+  let hasSkipped = false;
+  const watched: ReadAdmin = (path, onLines) =>
+    old(path, onLines).catch((error: unknown) => {
+      hasSkipped = true;
+      throw error;
+    });
+  const defect = await findSameHostDefect({ old: watched, fresh });
+  return defect ?? (hasSkipped && waitedMs() < lastRepeatMs && wasOldAlive() ? null : undefined);
 }

@@ -6,6 +6,7 @@ import { closePorts, endOrphans } from './end-envoys.ts';
 import { killIfHung } from './hung-agent.ts';
 import { findJoiningDefect } from './joining-defect.ts';
 import { type Folders, slotPath, slots } from './layout.ts';
+import { hasRecordedAnswers } from './old-answers.ts';
 import { register, registerServing } from './register.ts';
 import {
   fetchAdmin,
@@ -145,10 +146,10 @@ export class Proxies {
     if (await this.#awaitsOlder(proxy)) return;
     const old = this.#open().find(({ isReported, startTicks }) => isReported && startTicks <= proxy.startTicks);
     const admin = ({ slot }: Running) => readAdmin(this.#host, slot);
-    const waitedMs = this.#host.clock.nowMs() - proxy.sinceMs;
-    const because =
-      old && (await findJoiningDefect({ old: admin(old), fresh: admin(proxy) }, { hasStarted, waitedMs }));
-    // null: the proxy did not answer, so the next poll asks again. It may also have been drained during the requests.
+    const waitedMs = () => this.#host.clock.nowMs() - proxy.sinceMs;
+    const joining = { hasStarted, waitedMs, wasOldAlive: () => hasRecordedAnswers(this.#host, this.#folders) };
+    const because = old && (await findJoiningDefect({ old: admin(old), fresh: admin(proxy) }, joining));
+    // null: a proxy did not answer, so the next poll asks again. It may also have been drained during the requests.
     if (because === null || this.#watched.get(proxy.pid) !== proxy) return;
     if (because !== undefined && this.stop(revision)) return this.#feed({ kind: 'exited', revision, because });
     if (!hasStarted) return;

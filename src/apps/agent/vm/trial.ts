@@ -1,17 +1,17 @@
 // Tries the proxy of a version in a network namespace of its own, which no client reaches. `mxagent try` runs in it: it
 // starts the proxy, waits until that is ready, and ends. With it, the kernel ends all its processes.
-import { parseObject, textAt } from '../../../core/std/json.ts';
 import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import { type HostInput, usualHostPolicy } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
-import { findRejection, findTrialDefect, oldProxyPaths, type ReadAdmin } from '../../shared/proxy-defects.ts';
+import { findRejection, findTrialDefect, type ReadAdmin } from '../../shared/proxy-defects.ts';
 import type { Context } from '../part.ts';
 import { pause } from '../pause.ts';
 import { mustRun, reachControlPlane, serveControlPlane, type TrialSettings } from './control-plane.ts';
 import { describeExit } from './describe-exit.ts';
 import { hideSockets } from './hide-sockets.ts';
 import { type Folders, slotPath, slots } from './layout.ts';
-import { findServing, isReady, proxyEnvironment, readAdmin, startProgram } from './running.ts';
+import { recordedAnswers, recordOldProxy } from './old-answers.ts';
+import { isReady, proxyEnvironment, readAdmin, startProgram } from './running.ts';
 
 /** A slot that no other proxy uses. */
 const trialSlot = slots.length;
@@ -75,22 +75,6 @@ export class Trial {
     log('warn', 'the trial failed', { revision, output: `${stdout}${stderr}`.slice(-4000) });
     return stderr.trim().split('\n').at(-1) ?? '';
   }
-}
-
-/** A trial cannot reach the proxy that serves, so it reads that proxy's answers from this file. */
-const answersFile = ({ run }: Folders): string => `${run}/old-proxy.json`;
-
-async function recordOldProxy(host: Host, folders: Folders): Promise<void> {
-  const old = findServing(host, folders);
-  const [read, answers] = [old && readAdmin(host, old.slot), {}];
-  const record = (path: string) => read?.(path, (text) => Object.assign(answers, { [path]: text }));
-  await Promise.allSettled(oldProxyPaths.map(async (path) => await record(path)));
-  host.files.write(answersFile(folders), JSON.stringify(answers));
-}
-
-function recordedAnswers(host: Host, folders: Folders): (path: string) => string {
-  const answers = parseObject(host.files.read(answersFile(folders)) ?? '') ?? {};
-  return (path) => textAt(answers, path) ?? '';
 }
 
 /** The folder is new, because root would follow links that the last trial has left in it. */
