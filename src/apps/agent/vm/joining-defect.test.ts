@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ReadAdmin } from '../../shared/proxy-defects.ts';
+import { pause } from '../pause.ts';
+import { fakeHost } from '../testing/fake-host.ts';
 import { findJoiningDefect } from './joining-defect.ts';
 
 const rejecting: ReadAdmin = (_, onLines) => Promise.resolve(onLines('cluster_manager.cds.update_rejected: 1\n'));
@@ -15,13 +17,19 @@ test('a rejection that the old proxy has had too counts only if the new one stay
   assert.match((await after(5000)) ?? '', /rejected its configuration/);
 });
 
-for (const [what, wasAlive, waitedMs, expected] of [
-  ['is repeated if that proxy has answered before the trial', true, 60_000, null],
-  ['passes if that proxy was silent before the trial too', false, 60_000, undefined],
-  ['passes before the time of the new proxy is over', true, 65_000, undefined],
+for (const [what, wasAlive, expected] of [
+  ['is repeated for 75 s if that proxy has answered before the trial', true, [8, 80_000]],
+  ['passes without a repeat if that proxy was silent before the trial too', false, [1, 60_000]],
 ] as const)
   test(`a comparison with an old proxy that does not answer ${what}`, async () => {
-    const proxies = { old: () => Promise.reject(new Error('no response')), fresh: () => Promise.resolve() };
-    const joining = { hasStarted: true, waitedMs: () => waitedMs, wasOldAlive: () => wasAlive };
-    assert.equal(await findJoiningDefect(proxies, joining), expected);
+    const host = fakeHost();
+    const old: ReadAdmin = () => pause(host, 10_000).then(() => Promise.reject(new Error('no response')));
+    const joining = { hasStarted: true, waitedMs: host.clock.nowMs, wasOldAlive: () => wasAlive };
+    const compare = async (round: number): Promise<readonly number[]> =>
+      (await findJoiningDefect({ old, fresh: () => Promise.resolve() }, joining)) === null
+        ? await compare(round + 1)
+        : [round, host.clock.nowMs()];
+    const roundsAndMs = compare(1);
+    await host.advance(200_000);
+    assert.deepEqual(await roundsAndMs, expected);
   });

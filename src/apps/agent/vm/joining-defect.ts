@@ -3,8 +3,8 @@ import { findRejection, findSameHostDefect, type ReadAdmin } from '../../shared/
 
 /** After this time without readiness, a rejection counts even if the old proxy has had one too. */
 const patienceMs = 5000;
-/** A comparison with a silent proxy takes up to 50 s, and the new proxy has two minutes. */
-const lastRepeatMs = 65_000;
+/** The new proxy has two minutes, which must also cover the last comparison and `intercept.sh`. */
+const lastRepeatMs = 75_000;
 const noAnswers: ReadAdmin = () => Promise.resolve();
 
 type Proxies = Readonly<Record<'old' | 'fresh', ReadAdmin>>;
@@ -23,14 +23,20 @@ export function findJoiningDefect(proxies: Proxies, joining: Joining): Promise<s
   return (joining.hasStarted ? compare(proxies, joining) : findRejection({ ...proxies, old })).catch(() => null);
 }
 
-/** The comparison skips what the old proxy does not answer, so that a proxy that hangs can be replaced. */
+/**
+ * The comparison skips what the old proxy does not answer, so that a proxy that hangs can be replaced. That can hide a defect, or show a false one.
+ * So it is first repeated if the old proxy may only be busy.
+ */
 async function compare({ old, fresh }: Proxies, { waitedMs, wasOldAlive }: Joining) {
+  const mayBeBusy = wasOldAlive();
   let hasSkipped = false;
-  const watched: ReadAdmin = (path, onLines) =>
-    old(path, onLines).catch((error: unknown) => {
-      hasSkipped = true;
-      throw error;
+  const watched: ReadAdmin = async (path, onLines) => {
+    // Each further request could take 10 s.
+    if (hasSkipped) return;
+    await old(path, onLines).catch(() => {
+      hasSkipped = mayBeBusy;
     });
+  };
   const defect = await findSameHostDefect({ old: watched, fresh });
-  return defect ?? (hasSkipped && waitedMs() < lastRepeatMs && wasOldAlive() ? null : undefined);
+  return hasSkipped && waitedMs() < lastRepeatMs ? null : defect;
 }

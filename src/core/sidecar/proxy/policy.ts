@@ -4,7 +4,7 @@
 /** What differs from Istio's agent. `--without NAME` disables one improvement, `--compat istio` disables all. */
 export const improvementDocs = {
   'drain-deadline':
-    'the drain ends before the grace period does, even if connections are still active. If Envoy is too busy to report its counters, the drain goes on for up to two minutes. Other errors end it after five polls in a row',
+    'the drain ends before the grace period does, even if connections are still active. If Envoy is too busy to report its counters, the drain goes on for up to two minutes. Five other errors without an answer in between end it',
   'wait-for-app':
     "Envoy runs until the application's processes have exited, or until its TCP ports refuse connections and it has no outbound connection, so that the application can make requests while it shuts down. With the shutdown guard, the agent waits for the guard's sleep and the drain duration before it checks the ports. A proxy that was never ready does not wait",
   'listeners-by-address':
