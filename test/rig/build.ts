@@ -15,6 +15,25 @@ const renamed: Partial<Record<GoModule, readonly [from: string, to: string]>> = 
 /** With less garbage collection, Go's compiler needs 0.6 times the processor time. The programs stay the same. */
 export const compilerMemory = { GOGC: '1000', GOMEMLIMIT: '3GiB' };
 
+/**
+ * Without inlining, the compiler needs 0.7 times the processor time. These packages are mostly generated code, or belong to Kubernetes'
+ * programs. Istio's own code stays optimized, because benchmarks compare with it.
+ */
+const notInlined = [
+  'k8s.io/api',
+  'k8s.io/client-go',
+  'k8s.io/kubernetes',
+  'istio.io/client-go',
+  'sigs.k8s.io/gateway-api',
+];
+
+/** The linker would remove the debug information anyway. */
+export const compilerFlags = [
+  '-trimpath',
+  '-gcflags=all=-dwarf=false',
+  ...notInlined.map((path) => `-gcflags=${path}/...=-dwarf=false -l`),
+] as const;
+
 /** Builds missing programs and returns a PATH that begins with their folders. */
 export function pathWith(modules: readonly GoModule[]): string {
   return [...modules.map(goTools), process.env['PATH'] ?? '', '/usr/sbin', '/sbin'].join(delimiter);
@@ -27,7 +46,7 @@ export function goTools(module: GoModule): string {
   say(`building ${module} (only once per machine)`);
   mkdirSync(layout.cache, { recursive: true });
   const partial = mkdtempSync(join(layout.cache, `.${module}-`));
-  const done = spawnSync('go', ['build', '-trimpath', ...buildFlags(module), '-o', `${partial}/`, 'tool'], {
+  const done = spawnSync('go', ['build', ...buildFlags(module), '-o', `${partial}/`, 'tool'], {
     cwd: join(layout.modules, module),
     env: { ...compilerMemory, ...process.env, CGO_ENABLED: module === 'runc' ? '1' : '0' }, // runc enters namespaces in C, before Go starts
     stdio: ['ignore', 'inherit', 'inherit'],
@@ -99,7 +118,7 @@ function buildKey(module: GoModule): string {
 
 function buildFlags(module: GoModule): readonly string[] {
   const tags = module === 'runc' ? ['-tags', 'seccomp'] : []; // the kubelet gives every sandbox a seccomp profile
-  return [...tags, '-ldflags', module === 'kubernetes' ? `-s -w ${versionFlags()}` : '-s -w'];
+  return [...compilerFlags, ...tags, '-ldflags', module === 'kubernetes' ? `-s -w ${versionFlags()}` : '-s -w'];
 }
 
 /** Kubernetes' clients reject a server without a version, and only the linker can set it. */
