@@ -5,7 +5,7 @@ import type { Machine } from '../vm/machine.ts';
 import { ports } from '../vm/ports.ts';
 import type { Site } from '../vm/site.ts';
 
-interface Scene {
+export interface Scene {
   readonly site: Site;
   readonly mesh: Mesh;
   readonly machine: Machine;

@@ -14,6 +14,7 @@ import type { Machine, MachineOptions } from '../vm/machine.ts';
 import { ports } from '../vm/ports.ts';
 import { assertNothingLost, startScript } from '../vm/scripts.ts';
 import { Site } from '../vm/site.ts';
+import { crashWhileBlocked, loseKeysWhileBlocked } from './blocked-envoy.ts';
 import { endAgent, failAfterTrial, failInTrial, isServed } from './faults.ts';
 
 /** istiod removes an entry 10 s after its proxy has disconnected. */
@@ -71,6 +72,10 @@ test('a machine keeps one healthy WorkloadEntry during an upgrade, the way back,
   await assertNothingLost(t, client);
   await assertNothingLost(t, checks);
   await failAfterTrial({ site, mesh, machine });
+  const beforeCrash = list();
+  await crashWhileBlocked({ site, mesh, machine }, () => list().items.map(summarize).join() === healthyAt('1-31-0'));
+  assert.doesNotMatch(changesSince(mesh, beforeCrash).join(), /DELETED/);
+  await loseKeysWhileBlocked({ site, mesh, machine });
   await endAgent({ site, mesh, machine });
   await sleep(removalMs);
   assert.equal(list().items.map(summarize).join(), healthyAt('1-32-0'));

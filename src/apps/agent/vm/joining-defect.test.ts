@@ -33,3 +33,9 @@ for (const [what, wasAlive, expected] of [
     await host.advance(200_000);
     assert.deepEqual(await roundsAndMs, expected);
   });
+
+test('a defect counts at once, also if the old proxy does not answer', async () => {
+  const old: ReadAdmin = () => Promise.reject(new Error('no response'));
+  const joining = { hasStarted: true, waitedMs: () => 0, wasOldAlive: () => true };
+  assert.match((await findJoiningDefect({ old, fresh: rejecting }, joining)) ?? '', /rejected its configuration/);
+});

@@ -24,8 +24,8 @@ export function findJoiningDefect(proxies: Proxies, joining: Joining): Promise<s
 }
 
 /**
- * The comparison skips what the old proxy does not answer, so that a proxy that hangs can be replaced. That can hide a defect, or show a false one.
- * So it is first repeated if the old proxy may only be busy.
+ * The comparison skips what the old proxy does not answer, so that a proxy that hangs can be replaced. That can hide a defect, so the comparison is
+ * repeated if the old proxy may only be busy. It can also show one that both have. That counts, because a defect loses requests while it waits.
  */
 async function compare({ old, fresh }: Proxies, { waitedMs, wasOldAlive }: Joining) {
   const mayBeBusy = wasOldAlive();
@@ -38,5 +38,5 @@ async function compare({ old, fresh }: Proxies, { waitedMs, wasOldAlive }: Joini
     });
   };
   const defect = await findSameHostDefect({ old: watched, fresh });
-  return hasSkipped && waitedMs() < lastRepeatMs ? null : defect;
+  return defect ?? (hasSkipped && waitedMs() < lastRepeatMs ? null : undefined);
 }

@@ -70,7 +70,7 @@ export class Proxies {
   start(revision: string): void {
     const present = this.#serving(revision);
     if (present !== undefined) {
-      void register(this.#host, present);
+      register(this.#host, present);
       return this.#watch({ ...present, isReported: false });
     }
     if (this.#unusedSlots().length < 3) this.#endOldestDrain();

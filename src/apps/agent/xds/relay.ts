@@ -5,6 +5,7 @@ import {
   type Health,
   initialStream,
   type Response,
+  readNode,
   readRequest,
   readResponse,
   resourceValue,
@@ -22,12 +23,17 @@ import { type Mutex, mutex } from './mutex.ts';
 export interface StreamPairOptions {
   readonly variant: XdsVariant;
   readonly policy: StreamPolicy;
-  readonly envoy: GrpcServerCall;
   readonly upstream: GrpcClientCall;
   /** Takes a resource that the agent itself subscribed to. Returns why it is rejected. */
   readonly take: (typeUrl: string, value: Uint8Array) => string | undefined;
   /** Replaces remote Wasm modules in a response of extensions by local files. */
   readonly convert: Convert;
+}
+
+export interface EnvoyStream {
+  readonly call: GrpcServerCall;
+  /** Gets the node of Envoy's first request. */
+  readonly onNode: (node: Uint8Array) => void;
   readonly health: () => Health | undefined;
 }
 
@@ -39,12 +45,15 @@ export type Converted =
 
 export interface StreamPair {
   readonly feed: (input: StreamInput) => void;
+  /** Until then, only the agent uses the stream to the control plane. */
+  readonly attach: (envoy: EnvoyStream) => void;
   readonly end: () => void;
   /** The status of the stream to the control plane; cancelled if Envoy disconnected. */
   readonly ended: Promise<GrpcStatus>;
 }
 
 interface Connection {
+  readonly envoy: Promise<GrpcServerCall>;
   /** Lock for messages to the control plane. */
   readonly up: Mutex;
   /** Lock for messages to Envoy. */
@@ -55,7 +64,8 @@ interface Connection {
 }
 
 export function connectStreams(options: StreamPairOptions): StreamPair {
-  const { envoy, upstream, policy, variant } = options;
+  const { upstream, policy, variant } = options;
+  const { promise: attached, resolve: attach } = Promise.withResolvers<EnvoyStream>();
   const up = mutex();
   let state = initialStream;
   const feed = (input: StreamInput): void => {
@@ -64,21 +74,27 @@ export function connectStreams(options: StreamPairOptions): StreamPair {
     for (const request of requests) void sendMessage(up, upstream, writeRequest(variant, request));
   };
   const run = async (): Promise<GrpcStatus> => {
-    const connection: Connection = { up, down: mutex(), conversion: mutex(), feed };
-    void forwardRequests(options, connection);
-    await Promise.race([forwardResponses(options, connection), envoy.ended]);
+    const envoy = attached.then(({ call }) => call);
+    const connection: Connection = { envoy, up, down: mutex(), conversion: mutex(), feed };
+    void attached.then((stream) => forwardRequests(options, stream, connection));
+    await Promise.race([forwardResponses(options, connection), envoy.then(({ ended }) => ended)]);
     upstream.cancel(); // has no effect on a stream that has ended
     return upstream.ended;
   };
-  return { feed, end: upstream.cancel, ended: run() };
+  return { feed, attach, end: upstream.cancel, ended: run() };
 }
 
 async function forwardRequests(
-  { envoy, upstream, variant, health }: StreamPairOptions,
+  { upstream, variant }: StreamPairOptions,
+  { call, health, onNode }: EnvoyStream,
   { up, feed }: Connection,
 ): Promise<void> {
   let unlock = (): void => undefined;
-  for await (const piece of envoy.pieces()) {
+  let isFirst = true;
+  for await (const piece of call.pieces()) {
+    const node = isFirst ? readNode(variant, piece.bytes) : undefined;
+    if (node !== undefined) onNode(node);
+    isFirst = false;
     if (piece.offset === 0) unlock = await up.lock();
     const more = await upstream.sendPiece(piece);
     if (isLast(piece)) unlock();
@@ -89,10 +105,9 @@ async function forwardRequests(
 }
 
 async function forwardResponses(options: StreamPairOptions, connection: Connection): Promise<void> {
-  const { envoy, upstream } = options;
   let unlock = (): void => undefined;
   let buffered: GrpcPiece[] | undefined;
-  for await (const piece of upstream.pieces()) {
+  for await (const piece of options.upstream.pieces()) {
     if (piece.offset === 0) buffered = isForwarded(options, piece) ? undefined : [];
     if (buffered !== undefined) {
       buffered.push(piece);
@@ -100,7 +115,7 @@ async function forwardResponses(options: StreamPairOptions, connection: Connecti
       continue;
     }
     if (piece.offset === 0) unlock = await connection.down.lock();
-    const more = await envoy.sendPiece(piece);
+    const more = await (await connection.envoy).sendPiece(piece);
     if (isLast(piece)) unlock();
     if (!more) return;
   }
@@ -120,10 +135,10 @@ function isForwarded({ variant, policy }: StreamPairOptions, first: GrpcPiece): 
 }
 
 function takeMessage(options: StreamPairOptions, message: Uint8Array, connection: Connection): void {
-  const { variant, policy, take, envoy } = options;
+  const { variant, policy, take } = options;
   const response = readResponse(variant, message);
   const route = response === undefined ? 'pass' : responseRoute(policy, response.typeUrl);
-  if (response === undefined || route === 'pass') return void sendMessage(connection.down, envoy, message);
+  if (response === undefined || route === 'pass') return void sendMessage(connection.down, connection.envoy, message);
   if (route === 'convert') return void convertMessage(options, { response, message }, connection);
   const [resource] = response.resources;
   // As in Istio's agent: these types have one resource, and a response without it is not acknowledged.
@@ -136,9 +151,9 @@ function takeMessage(options: StreamPairOptions, message: Uint8Array, connection
  * their order.
  */
 async function convertMessage(
-  { variant, convert, envoy }: StreamPairOptions,
+  { variant, convert }: StreamPairOptions,
   { response, message }: { readonly response: Response; readonly message: Uint8Array },
-  { down, conversion, feed }: Connection,
+  { envoy, down, conversion, feed }: Connection,
 ): Promise<void> {
   const unlock = await conversion.lock();
   const converted = await convert(variant, message).catch(conversionFailed);
@@ -151,9 +166,11 @@ function conversionFailed(error: unknown): Converted {
   return { kind: 'problem', problem: String(error) };
 }
 
-async function sendMessage(direction: Mutex, to: Pick<GrpcServerCall, 'send'>, message: Uint8Array): Promise<void> {
+type Receiver = Pick<GrpcServerCall, 'send'>;
+
+async function sendMessage(direction: Mutex, to: Receiver | Promise<Receiver>, message: Uint8Array): Promise<void> {
   const unlock = await direction.lock();
-  await to.send(message);
+  await (await to).send(message);
   unlock();
 }
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encode, readMessage } from '../../../core/formats/wire/index.ts';
-import { nameTableType, readResponse } from '../../../core/sidecar/xds/index.ts';
+import { nameTableType, proxyConfigType, readResponse } from '../../../core/sidecar/xds/index.ts';
 import type { GrpcClientCall, GrpcHandler, GrpcServerCall, GrpcStatus } from '../../../ports/grpc.ts';
 import { fakeHost } from '../testing/fake-host.ts';
 import { fakeCertificate } from '../testing/fake-keys.ts';
@@ -119,14 +119,75 @@ test('messages are forwarded unchanged, and the control plane gets cluster, head
   assert.deepEqual((await stream.messages(1e6)[Symbol.asyncIterator]().next()).value, odd);
 });
 
-test('after a request to connect again, Envoy opens a new stream', timeLimit, async () => {
-  const { plane, proxy, envoy } = await scene();
+/** Envoy has had a stream, and has not yet noticed the request to connect again. */
+async function afterReconnect() {
+  const all = await scene({ ownTypes: { [nameTableType]: () => undefined } });
+  const pass = async (ms: number): Promise<void> => {
+    await settle();
+    await all.host.advance(ms);
+    await settle();
+  };
+  await all.envoy().send(request(cds));
+  await pass(60_000);
+  all.proxy.reconnect();
+  await pass(0);
+  const ended = new Set<GrpcServerCall>();
+  const openAfter = async (ms: number): Promise<readonly number[]> => {
+    await pass(ms);
+    for (const call of all.plane.calls) void call.ended.then(() => ended.add(call));
+    await settle();
+    return all.plane.calls.flatMap((call, index) => (ended.has(call) ? [] : [index]));
+  };
+  const [, waiting] = all.plane.calls;
+  assert.ok(waiting !== undefined);
+  return { ...all, waiting, pass, openAfter };
+}
+
+test('the agent connects again without Envoy, and only then ends the earlier stream', timeLimit, async () => {
+  const { waiting, openAfter } = await afterReconnect();
+  assert.deepEqual((await waiting.messages(1e6)[Symbol.asyncIterator]().next()).value, request(proxyConfigType));
+  assert.deepEqual([await openAfter(999), await openAfter(1)], [[0, 1], [1]]);
+});
+
+test('the agent uses a stream that waits, and Envoy takes it over', timeLimit, async () => {
+  const { plane, waiting, proxy, envoy, pass } = await afterReconnect();
+  const up = collectMessages(waiting);
+  proxy.setHealth({ kind: 'unhealthy', message: 'down' });
+  await pass(60_000);
+  void waiting.send(response(proxyConfigType, 'p1', encode([1, proxyConfigType])));
+  await settle();
   const stream = envoy();
-  await stream.send(request(cds));
+  const down = collectMessages(stream);
+  await stream.send(request(lds));
+  void waiting.send(response(lds, 'l1'));
+  await settle();
+  const health = 'HealthInformation down';
+  assert.deepEqual(up, ['ProxyConfig', health, health, 'ProxyConfig p1', 'Listener', 'NameTable', health]);
+  assert.deepEqual([down, plane.calls.length], [['Listener l1'], 2]);
+});
+
+test('further requests to connect again open one stream, 2 s after the last', timeLimit, async () => {
+  const { proxy, openAfter } = await afterReconnect();
   proxy.reconnect();
-  assert.notEqual((await stream.ended).code, 'OK');
+  proxy.reconnect();
+  assert.deepEqual([await openAfter(1999), await openAfter(1), await openAfter(60_000)], [[1], [1, 2], [2]]);
+  proxy.stop();
+  assert.deepEqual(await openAfter(60_000), []);
+});
+
+test('if a stream that waits fails, the agent logs it and opens another until Envoy connects', timeLimit, async () => {
+  const { plane, host, log, envoy, openAfter } = await afterReconnect();
+  const conflict = { code: 'UNKNOWN', message: 'failed updating WorkloadEntry' } as const;
+  plane.ends[1]?.(conflict);
+  host.files.remove(root);
+  assert.deepEqual(await openAfter(2000), []);
+  host.files.write(root, roots);
+  assert.deepEqual(await openAfter(2000), [2]);
+  plane.ends[2]?.(conflict);
+  await settle();
   await envoy().send(request(cds));
-  assert.equal(plane.calls.length, 2);
+  assert.deepEqual(await openAfter(60_000), [3]);
+  assert.match(log.join(), /warn .*failed updating WorkloadEntry/);
 });
 
 test('the agent subscribes to its own types after listeners, and Envoy does not see them', timeLimit, async () => {

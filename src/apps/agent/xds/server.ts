@@ -1,9 +1,9 @@
 // The unix socket of the xDS proxy. For each stream of Envoy it opens a stream to the control plane, and connects both.
-import { type Health, variantOfMethod } from '../../../core/sidecar/xds/index.ts';
-import type { GrpcServerCall, GrpcStatus } from '../../../ports/grpc.ts';
+import { type Health, openingType, variantOfMethod } from '../../../core/sidecar/xds/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import type { Log } from '../log.ts';
 import { type Convert, connectStreams, type StreamPair } from './relay.ts';
+import { type Protocol, Streams } from './streams.ts';
 import { openUpstream, type UpstreamOptions } from './upstream.ts';
 
 export interface XdsServerOptions extends UpstreamOptions {
@@ -24,69 +24,58 @@ export type OwnTypes = Readonly<Record<string, (value: Uint8Array) => string | u
 export interface XdsServer {
   /** Reports the application's health to the control plane now, and at the beginning of each new stream. */
   readonly setHealth: (health: Health) => void;
-  /** Ends all streams, so that Envoy connects again. It keeps its configuration. */
+  /** Connects to the control plane again within 2 s, also if Envoy is busy. Envoy keeps its configuration. */
   readonly reconnect: () => void;
   readonly stop: () => void;
 }
 
 /** Rejects if it cannot listen on the socket. */
 export async function serveXdsProxy(options: XdsServerOptions): Promise<XdsServer> {
-  const streams = new Set<StreamPair>();
-  let lastHealth: Health | undefined;
-  const server = await options.host.grpc.serve(options.socketPath, (call) =>
-    answer(options, call, { streams, health: () => lastHealth }),
-  );
+  const streams = new Streams(options.host.clock, (protocol, isOwn) => openStream(options, protocol, isOwn));
+  const server = await options.host.grpc.serve(options.socketPath, async (envoy) => {
+    const { method } = envoy;
+    const variant = variantOfMethod(method);
+    if (variant === undefined) return { code: 'UNIMPLEMENTED', message: `no method ${method}` };
+    return await streams.connect(envoy, { method, variant });
+  });
   return {
-    setHealth: (health) => {
-      lastHealth = health;
-      for (const { feed } of streams) feed({ kind: 'health', health });
+    setHealth: (health) => streams.setHealth(health),
+    reconnect: () => streams.reconnect(),
+    stop: () => {
+      streams.stop();
+      server.end();
     },
-    reconnect: () => {
-      for (const { end } of streams) end();
-    },
-    stop: server.end,
   };
 }
 
-interface ServerState {
-  readonly streams: Set<StreamPair>;
-  readonly health: () => Health | undefined;
-}
-
-async function answer(options: XdsServerOptions, envoy: GrpcServerCall, state: ServerState): Promise<GrpcStatus> {
+function openStream(options: XdsServerOptions, { method, variant }: Protocol, isOwn: boolean): StreamPair | string {
   const { log, ownTypes, convert } = options;
-  const variant = variantOfMethod(envoy.method);
-  if (variant === undefined) return { code: 'UNIMPLEMENTED', message: `no method ${envoy.method}` };
-  const upstream = openUpstream(options, envoy.method);
+  const upstream = openUpstream(options, method);
   if (upstream.kind === 'problem') {
     log('error', 'cannot connect to the control plane', { problem: upstream.problem });
-    return { code: 'UNAVAILABLE', message: upstream.problem };
+    return upstream.problem;
   }
   const pair = connectStreams({
     variant,
-    policy: { agentTypes: Object.keys(ownTypes), convertsExtensions: convert !== undefined },
-    envoy,
+    policy: {
+      agentTypes: [...Object.keys(ownTypes), ...(isOwn ? [openingType] : [])],
+      convertsExtensions: convert !== undefined,
+    },
     upstream: upstream.call,
     take: (typeUrl, value) => ownTypes[typeUrl]?.(value),
     convert: convert ?? unchanged,
-    health: state.health,
   });
-  state.streams.add(pair);
-  const status = await logged(options, pair);
-  state.streams.delete(pair);
-  upstream.channel.close();
-  return status;
+  void logged(options, pair).then(upstream.channel.close);
+  return pair;
 }
 
 const unchanged: Convert = (_, message) => Promise.resolve({ kind: 'converted', message });
 
 /** Waits for the end of the streams, and logs their beginning and end. */
-async function logged({ log, host, upstream }: XdsServerOptions, { ended }: StreamPair): Promise<GrpcStatus> {
+async function logged({ log, host, upstream }: XdsServerOptions, { ended }: StreamPair): Promise<void> {
   const startedMs = host.clock.nowMs();
   log('info', 'connecting to the control plane', { address: upstream.discoveryAddress });
-  const status = await ended;
-  const { code, message } = status;
+  const { code, message } = await ended;
   const durationMs = host.clock.nowMs() - startedMs;
   log(code === 'CANCELLED' ? 'info' : 'warn', 'the stream to the control plane ended', { code, message, durationMs });
-  return status;
 }

@@ -12,6 +12,7 @@ export {
   nameTableType,
   proxyConfigType,
   type Response,
+  readNode,
   readRequest,
   readResponse,
   replaceResources,
@@ -25,6 +26,7 @@ export {
 export {
   type Health,
   initialStream,
+  openingType,
   responseRoute,
   type StreamInput,
   type StreamPolicy,

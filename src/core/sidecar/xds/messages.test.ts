@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encode } from '../../formats/wire/index.ts';
 import {
+  readNode,
   readRequest,
   readResponse,
   resourceValue,
@@ -35,6 +36,13 @@ for (const [variant, bytes, typeUrl, version] of requests) {
   test(`a request (${variant}) of type "${typeUrl}" and version "${version}"`, () =>
     assert.deepEqual(readRequest(variant, bytes), { typeUrl, version }));
 }
+
+for (const variant of ['sotw', 'delta'] as const)
+  test(`the node of a request (${variant}) is read only if it is complete`, () => {
+    const bytes = encode([variant === 'sotw' ? 2 : 1, node]);
+    assert.deepEqual([readNode(variant, bytes), readNode(variant, bytes.subarray(0, -1))], [node, undefined]);
+    assert.deepEqual(readNode(variant, writeRequest(variant, { typeUrl: 't', node })), node);
+  });
 
 const big = 'x'.repeat(1000);
 const typesOfResponses: readonly (readonly [what: string, XdsVariant, Uint8Array, string | undefined])[] = [

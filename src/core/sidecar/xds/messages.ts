@@ -25,8 +25,8 @@ export const proxyConfigType = `${type}istio.mesh.v1alpha1.ProxyConfig`;
 export const healthType = `${type}istio.v1.HealthInformation`;
 
 const requestFields = {
-  sotw: { version: 1, type: 4, nonce: 5, error: 6 },
-  delta: { version: 0, type: 2, nonce: 6, error: 7 },
+  sotw: { version: 1, node: 2, type: 4, nonce: 5, error: 6 },
+  delta: { version: 0, node: 1, type: 2, nonce: 6, error: 7 },
 } as const;
 /** The same in both variants. */
 const response = { version: 1, resources: 2, type: 4, nonce: 5 } as const;
@@ -48,6 +48,12 @@ export function readRequest(variant: XdsVariant, bytes: Uint8Array): RequestHead
   const at = requestFields[variant];
   const fields = scan(bytes);
   return { typeUrl: textIn(fields, at.type), version: textIn(fields, at.version) };
+}
+
+/** A copy of the encoded node of a request. Undefined if `bytes`, which may be only the first part, does not contain all of it. */
+export function readNode(variant: XdsVariant, bytes: Uint8Array): Uint8Array | undefined {
+  const node = completeBytesIn(scan(bytes), requestFields[variant].node);
+  return node && new Uint8Array(node);
 }
 
 /**
@@ -72,12 +78,17 @@ function bytesIn({ fields }: Scanned, number: number): Uint8Array | undefined {
   return field?.kind === 'bytes' ? field.bytes : undefined;
 }
 
-/** Empty if the field is missing or incomplete. */
-function textIn({ fields, end }: Scanned, number: number): string {
+function completeBytesIn({ fields, end }: Scanned, number: number): Uint8Array | undefined {
   const at = fields.findIndex((each) => each.number === number && each.kind === 'bytes');
   const field = fields[at];
   const isCut = end === 'cut' && at === fields.length - 1;
-  return field?.kind === 'bytes' && !isCut ? decodeUtf8(field.bytes) : '';
+  return field?.kind === 'bytes' && !isCut ? field.bytes : undefined;
+}
+
+/** Empty if the field is missing or incomplete. */
+function textIn(scanned: Scanned, number: number): string {
+  const bytes = completeBytesIn(scanned, number);
+  return bytes === undefined ? '' : decodeUtf8(bytes);
 }
 
 export interface Response {
@@ -122,6 +133,8 @@ export function resourceValue(resource: Uint8Array): Uint8Array {
 
 export interface AgentRequest {
   readonly typeUrl: string;
+  /** Encoded. Only the first request of a stream needs it. */
+  readonly node?: Uint8Array;
   readonly version?: string;
   readonly nonce?: string;
   /** Why a response is rejected, or why the workload is unhealthy. */
@@ -131,18 +144,15 @@ export interface AgentRequest {
 /** google.rpc.Code INTERNAL, as in Istio's agent. */
 const internal = 13;
 
-/**
- * Writes a request of the agent. It has no node, because only the first request of a stream needs one, and that is
- * Envoy's.
- */
+/** Writes a request of the agent. */
 export function writeRequest(
   variant: XdsVariant,
-  { typeUrl, version = '', nonce = '', problem }: AgentRequest,
+  { typeUrl, node, version = '', nonce = '', problem }: AgentRequest,
 ): Uint8Array {
   const at = requestFields[variant];
   const error = problem === undefined ? undefined : encode([1, internal], [2, problem]);
   const ofVersion = variant === 'sotw' ? ([[at.version, version]] as const) : [];
-  return encode(...ofVersion, [at.type, typeUrl], [at.nonce, nonce], [at.error, error]);
+  return encode(...ofVersion, [at.node, node], [at.type, typeUrl], [at.nonce, nonce], [at.error, error]);
 }
 
 /**

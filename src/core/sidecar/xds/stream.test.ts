@@ -27,6 +27,7 @@ const requested = (typeUrl: string, version = '', health?: Health): StreamInput 
   health,
 });
 const response = (typeUrl: string, version = '1') => ({ typeUrl, version, nonce: `n${version}`, resources: [] });
+const node = Uint8Array.of(1);
 const healthy: Health = { kind: 'healthy' };
 const unhealthy: Health = { kind: 'unhealthy', message: 'refused' };
 const own = (typeUrl: string, more: Partial<AgentRequest> = {}): AgentRequest => ({ typeUrl, ...more });
@@ -58,6 +59,12 @@ const schedules: readonly (readonly [what: string, StreamPolicy, StreamInput[], 
     { ...policy, agentTypes: [] },
     [requested(lds), { kind: 'health', health: unhealthy }, { kind: 'health', health: healthy }],
     [unhealthyReport, healthyReport],
+  ],
+  [
+    'a stream that the agent opens begins with the node, and has no type twice',
+    policy,
+    [{ kind: 'opened', node }, { kind: 'health', health: unhealthy }, requested(lds)],
+    [own(pcds, { node }), unhealthyReport, own(nds)],
   ],
   [
     'responses to the agent are accepted or rejected',

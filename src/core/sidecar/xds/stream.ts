@@ -1,15 +1,17 @@
 // The state machine of one xDS stream between Envoy and istiod, which the agent forwards. It decides when the agent
 // adds requests of its own, and how it answers their responses. Source: Istio's pkg/istio-agent/xds_proxy.go.
 //
-//   opening ── Envoy requests listeners ──▶ open
+//   opening ─────────────────────────────────────┬── Envoy requests listeners ──▶ open
+//      └── the agent sends the node ──▶ waiting ─┘
 //
 // Each new stream starts in `opening`. The agent adds no request there, because a stream's first request must contain
-// the node, which only Envoy sends.
+// the node, which the agent knows only from an earlier stream.
 import {
   type AgentRequest,
   extensionConfigType,
   healthType,
   listenerType,
+  proxyConfigType,
   type RequestHead,
   type Response,
 } from './messages.ts';
@@ -22,7 +24,7 @@ export interface StreamPolicy {
 }
 
 export interface StreamState {
-  readonly at: 'opening' | 'open';
+  readonly at: 'opening' | 'waiting' | 'open';
   /** The latest version of extensions that Envoy has accepted. */
   readonly extensionsVersion: string;
 }
@@ -30,6 +32,8 @@ export interface StreamState {
 export type Health = { readonly kind: 'healthy' } | { readonly kind: 'unhealthy'; readonly message: string };
 
 export type StreamInput =
+  /** The agent begins a stream that Envoy will take over. */
+  | { readonly kind: 'opened'; readonly node: Uint8Array }
   /** A request of Envoy was forwarded. */
   | { readonly kind: 'requested'; readonly request: RequestHead; readonly health: Health | undefined }
   /** The agent has processed a response to one of its own requests; `problem`: it rejects the response. */
@@ -37,6 +41,9 @@ export type StreamInput =
   /** The extensions in a response could not be converted. */
   | { readonly kind: 'conversion-failed'; readonly response: Response; readonly problem: string }
   | { readonly kind: 'health'; readonly health: Health };
+
+/** A first request needs a type, and that of health does not count. This one is small, and Envoy does not subscribe to it. */
+export const openingType = proxyConfigType;
 
 export const initialStream: StreamState = { at: 'opening', extensionsVersion: '' };
 
@@ -47,6 +54,8 @@ export function transition(
   input: StreamInput,
 ): readonly [StreamState, readonly AgentRequest[]] {
   switch (input.kind) {
+    case 'opened':
+      return [{ ...state, at: 'waiting' }, [{ typeUrl: openingType, node: input.node }]];
     case 'requested':
       return requested(policy, state, input);
     case 'processed':
@@ -54,7 +63,7 @@ export function transition(
     case 'conversion-failed':
       return [state, [answerTo(input.response, state.extensionsVersion, input.problem)]];
     case 'health':
-      return [state, state.at === 'open' ? [healthRequest(input.health)] : []];
+      return [state, state.at === 'opening' ? [] : [healthRequest(input.health)]];
   }
 }
 
@@ -66,7 +75,8 @@ function requested(
   const { typeUrl, version } = request;
   if (typeUrl === extensionConfigType && version !== '') return [{ ...state, extensionsVersion: version }, []];
   if (state.at === 'open' || typeUrl !== listenerType) return [state, []];
-  const first = agentTypes.map((each) => ({ typeUrl: each }));
+  const missing = agentTypes.filter((each) => state.at === 'opening' || each !== openingType);
+  const first = missing.map((each) => ({ typeUrl: each }));
   return [{ ...state, at: 'open' }, health === undefined ? first : [...first, healthRequest(health)]];
 }
 
