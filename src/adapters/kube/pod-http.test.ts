@@ -10,21 +10,41 @@ import { podHttp } from './pod-http.ts';
 
 const request = { namespace: 'shop', pod: 'web-1', port: 15000, method: 'GET', path: '/stats' } as const;
 
-test('a request to a pod ends in time if the API server does not open the connection', async () => {
-  const sockets: Socket[] = [];
-  const server = createServer((socket) => void sockets.push(socket)).listen(0, '127.0.0.1');
+async function serve(t: TestContext, onConnection: (socket: Socket) => void): Promise<KubeConfig> {
+  const server = createServer(onConnection).listen(0, '127.0.0.1');
+  t.after(() => server.close());
   await once(server, 'listening');
   const config = new KubeConfig();
   const { port } = server.address() as AddressInfo;
   config.loadFromClusterAndUser({ name: 'c', server: `http://127.0.0.1:${port}`, skipTLSVerify: true }, { name: 'u' });
+  return config;
+}
+
+test('a request to a pod ends in time if the API server does not open the connection', async (t) => {
+  const sockets: Socket[] = [];
+  const config = await serve(t, (socket) => void sockets.push(socket));
   await assert.rejects(podHttp(config, 50)(request), (error) => {
     assert.ok(error instanceof TransientError && error.hasTimedOut);
     assert.match(error.message, /^shop\/web-1:15000\/stats: the API server did not open the connection in time$/);
     return true;
   });
   for (const socket of sockets) socket.destroy();
-  server.close();
 });
+
+for (const [status, expected] of [
+  [429, 4],
+  [503, 4],
+  [403, 1],
+] as const)
+  test(`port forwarding that gets HTTP ${status} is tried ${expected === 1 ? 'once' : 'four times'}`, async (t) => {
+    let attempts = 0;
+    const refuse = (socket: Socket): void => {
+      attempts++;
+      socket.resume().end(`HTTP/1.1 ${status} No\r\ncontent-length: 0\r\n\r\n`);
+    };
+    await assert.rejects(podHttp(await serve(t, refuse))(request), new RegExp(String(status)));
+    assert.equal(attempts, expected);
+  });
 
 /** A pod that sends this answer in pieces. */
 function answering(t: TestContext, answer: string) {

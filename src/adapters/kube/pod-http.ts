@@ -3,6 +3,7 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { Duplex, PassThrough, type Readable, type Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { KubeConfig, PortForward } from '@kubernetes/client-node';
 import { TransientError } from '../../core/std/errors.ts';
 import type { PodHttp, PodRequest } from '../../ports/pod-http.ts';
@@ -19,8 +20,8 @@ export function podHttp(config: KubeConfig, timeoutMs = 10_000): PodHttp {
     const signal = AbortSignal.timeout(timeoutMs);
     const { namespace, pod, port } = request;
     try {
-      const opening = new client.PortForward(config).portForward(namespace, pod, [port], fromPod, problems, toPod);
-      const socket = await within(signal, opening);
+      const open = () => new client.PortForward(config).portForward(namespace, pod, [port], fromPod, problems, toPod);
+      const socket = await within(signal, repeatRefused(open));
       const failed = failureIn(problems);
       socket.addEventListener('close', () => problems.end());
       readInTurns(socket, (resume) => waitForTurn(namespace, resume));
@@ -45,6 +46,18 @@ async function failureIn(problems: Readable): Promise<never> {
 }
 
 type Forwarded = Awaited<ReturnType<PortForward['portForward']>>;
+
+/** Callers would blame the pod for the refusal of an overloaded API server. The request has not been sent yet. */
+async function repeatRefused(open: () => Promise<Forwarded>): Promise<Forwarded> {
+  for (const delayMs of [100, 300, 600])
+    try {
+      return await open();
+    } catch (cause) {
+      if (!/server response: (?:429|5\d\d)/.test(reasonOf(cause))) throw cause;
+      await sleep(delayMs);
+    }
+  return await open();
+}
 
 /** Otherwise long answers of a few pods delay all other work, also the renewal of a Lease. */
 function readInTurns(socket: Forwarded, waitForTurn: (resume: () => void) => void): void {

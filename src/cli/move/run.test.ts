@@ -10,7 +10,8 @@ const record = { revision: 'new', image: 'proxyv2:new', from: { revision: 'old',
 const annotations = { ...metadata.annotations, [recordKey]: JSON.stringify(record) };
 
 /** Each of the namespaces a to d has a moved pod. Requests whose path matches `forbidden` fail. */
-async function move(t: TestContext, forbidden: RegExp, flags: readonly string[], files = {}) {
+async function move(t: TestContext, forbidden: RegExp, flags: readonly string[], { files = {}, throttled = 0 } = {}) {
+  let patches = 0;
   const pods = ['a', 'b', 'c', 'd'].map((namespace) => ({
     ...rest,
     metadata: { ...metadata, namespace, annotations },
@@ -18,6 +19,8 @@ async function move(t: TestContext, forbidden: RegExp, flags: readonly string[],
   const { cwd } = await serveCluster(
     t,
     ({ url = '', method }, response) => {
+      if (method === 'PATCH' && patches++ < throttled)
+        return void response.writeHead(429, { 'retry-after': '1' }).end();
       const listed = /(?:namespaces\/(\w))?\/pods\?/.exec(url);
       const items = listed && pods.filter((pod) => (listed[1] ?? pod.metadata.namespace) === pod.metadata.namespace);
       response.statusCode = forbidden.test(url) ? 403 : method === 'POST' ? 404 : 200;
@@ -34,12 +37,17 @@ function moveBack(t: TestContext, forbidden: RegExp, ...flags: readonly string[]
 
 test('--all-namespaces leaves out excluded namespaces, except on the way back', async (t) => {
   const files = { 'rollouts.yml': 'production: {next: 100}', 'fairway.yml': 'exclude: [b]' };
-  const run = (...flags: readonly string[]) => move(t, /^$/, ['--dry-run', ...flags], files);
+  const run = (...flags: readonly string[]) => move(t, /^$/, ['--dry-run', ...flags], { files });
   const { stdout, stderr } = await run('-A');
   assert.match(stderr, /^note: rollouts.yml does not apply to b, so these pods move only with -n$/m);
   assert.deepEqual(stdout.match(/^\w(?=\/)/gm), ['a', 'c', 'd']);
   assert.match((await run('-A', '--back')).stdout, /^total of 4 namespaces/m);
   assert.match((await run('-n', 'b')).stderr, /does not apply to b, so its pods get the revision that new pods would/);
+});
+
+test('a move repeats a request that the API server throttles', async (t) => {
+  const { stdout } = await move(t, /^$/, ['--back', '-A', '--dry-run'], { throttled: 1 });
+  assert.match(stdout, /^total of 4 namespaces: 4 pods would move/m);
 });
 
 test('--all-namespaces reports the error of a namespace, and continues', async (t) => {

@@ -25,6 +25,7 @@ import { inBatches } from '../shared/in-batches.ts';
 import type { Io } from '../shared/io.ts';
 import { noneIfForbidden } from '../shared/list-objects.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
+import { withRetries } from '../shared/send-request.ts';
 import { chooseNamespaces } from './choose-namespaces.ts';
 import { allowConfigLoss, refuseConfigLoss } from './config-loss.ts';
 import type { MoveFlags } from './flags.ts';
@@ -41,7 +42,7 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
   if (flags.allNamespaces === true && workloads.length > 0)
     throw new UsageError('--all-namespaces moves all workloads', { hint: 'leave it out, or choose pods with -l' });
   const rules = await readCallRules(flags, io);
-  const connection = await connectCluster(flags, io);
+  const connection = withRetries(await connectCluster(flags, io));
   const { signal, onInterrupt, done } = interruptions();
   try {
     writeProblems(remoteFindings(await configurationsOf(connection).catch(noneIfForbidden)), io);

@@ -16,3 +16,8 @@ export async function sendRequest(cluster: ApiServer, request: ClusterRequest): 
     await sleep(retryAfterMs);
   }
 }
+
+/** For code that calls `send` itself. */
+export function withRetries<T extends ApiServer>(cluster: T): T {
+  return { ...cluster, send: (request: ClusterRequest) => sendRequest(cluster, request) };
+}
