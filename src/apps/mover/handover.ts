@@ -1,5 +1,6 @@
 // Observes a pod that moves, and performs the next step of its handover.
 import {
+  type HandoverFacts,
   type HandoverPolicy,
   hasApplicationSucceeded,
   isOver,
@@ -83,7 +84,7 @@ export class Handover {
     this.#recordFailed(pod, [own, ...facts.bridges]);
     this.#forgetClosing(own.isOpen);
     if (await this.#changes.adoptBridge(pod, facts)) return undefined;
-    if (!this.#hasReachedRestart && own.isPending === true) this.#began.set('earlier-restart', nowMs());
+    this.#recordDelays(facts);
     const clock = { began: this.#began, policy: this.#policyFor(pod), nowMs: nowMs() };
     const step = nextStep(facts, clock);
     this.#wasMoving ||= step.kind !== 'start-bridge';
@@ -100,6 +101,13 @@ export class Handover {
     await this.#updateServices(pod, own, clock.policy);
     if (step.kind === 'done') return { kind: 'done', canGoBack: await this.#changes.finish(pod) };
     return 'because' in step ? step : await this.#perform(step, pod, onStep);
+  }
+
+  /** Time limits begin when the kubelet has done its part. */
+  #recordDelays({ own, bridges }: HandoverFacts): void {
+    const nowMs = this.#context.nowMs();
+    if (!this.#hasReachedRestart && own.isPending === true) this.#began.set('earlier-restart', nowMs);
+    if (bridges.some(({ isNew, isWaiting }) => isNew && isWaiting)) this.#began.set('bridge-waits', nowMs);
   }
 
   async #updateServices(pod: Pod, { isNew, readyMs }: ProxyFacts, { settleMs }: HandoverPolicy): Promise<void> {

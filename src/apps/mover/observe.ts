@@ -88,7 +88,8 @@ export class Observer {
     const address = envoy?.controlPlane ?? this.#destination.address;
     const isNew = image === this.#destination.image && address === this.#destination.address;
     const state = { isReady, isServing: isReady || hasRejected, hasRejected, isOpen, wasSlow, isDraining, silentMs };
-    return { name, isNew, ...state, readyMs: this.#readyMs(status, isReady), ...traffic, problem: problemOf(status) };
+    const container = { isWaiting: status?.state?.running === undefined, problem: problemOf(status) };
+    return { name, isNew, ...state, readyMs: this.#readyMs(status, isReady), ...traffic, ...container };
   }
 
   /**

@@ -5,6 +5,7 @@ import {
   bridgeStatusOf,
   drainedMetadata,
   finishedMetadata,
+  forbiddingMetadata,
   type HandoverFacts,
   isOriginal,
   isRestartPending,
@@ -62,6 +63,8 @@ export class PodChanges {
     switch (step.kind) {
       case 'start-bridge':
         return await this.#startBridge(pod);
+      case 'forbid-start':
+        return await this.#claim.patch(forbiddingMetadata);
       case 'restart':
         return await restartProxy(this.#pod, pod, {
           image: this.#move.destination.image,
@@ -73,14 +76,18 @@ export class PodChanges {
         return await this.#recover(pod);
       case 'drain':
       case 'close':
-        // The old proxy is drained already, and the request could reach its successor.
-        if (step.proxy === proxyName && isRestartPending(pod)) return;
-        if (step.proxy === proxyName) await this.#claim.patch(drainedMetadata(pod));
-        return await retire(this.#pod, step.kind, adminPortOf(step.proxy));
+        return await this.#retire(pod, step.kind, step.proxy);
       case 'end':
         return await endProxy(this.#pod, pod, step.proxy, this.#countAttempt(step) < mostAttempts);
       default:
     }
+  }
+
+  async #retire(pod: Pod, kind: 'drain' | 'close', proxy: string): Promise<void> {
+    // The old proxy is drained already, and the request could reach its successor.
+    if (proxy === proxyName && isRestartPending(pod)) return;
+    if (proxy === proxyName) await this.#claim.patch(drainedMetadata(pod));
+    await retire(this.#pod, kind, adminPortOf(proxy));
   }
 
   /** The last attempt of a step ignores a proxy that does not answer, because it may hang. */
@@ -120,11 +127,14 @@ export class PodChanges {
     await restartProxy(this.#pod, pod, { image, metadata: this.#claim.guard(recoveringMetadata(metadata)) });
   }
 
-  /** The pod's own proxy serves, so only the bridge and the metadata have to go. */
+  /** The pod's own proxy serves, so only the bridge and the metadata have to go. The record goes last: only it shows that a bridge is left. */
   async undo(pod: Pod): Promise<void> {
     this.#mayAdopt = false;
-    if (this.#before !== undefined) await this.#release(pod, this.#before.metadata);
+    const { metadata = presentMetadata(pod) } = this.#before ?? {};
+    await this.#claim.confirm(pod);
+    await this.#pod.patch({ metadata: this.#claim.guard(recoveringMetadata(metadata)) });
     await this.#endBridge(pod);
+    await this.#release(pod, metadata);
   }
 
   /** A later call may finish the earlier move, and needs its control plane in the metadata. */

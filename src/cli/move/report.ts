@@ -1,7 +1,7 @@
 // What `fairway move` prints: one line for each pod when its move has ended, and on a terminal a last line with the progress.
 import type { PodResult } from '../../apps/mover/move-pods.ts';
 import type { Prepared } from '../../apps/mover/prepare.ts';
-import { proxyName, type Step } from '../../core/sidecar/handover/index.ts';
+import type { Step } from '../../core/sidecar/handover/index.ts';
 import { formatProblem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
@@ -9,6 +9,7 @@ import { revisionName } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
 import { problemWithAccess, withAccess } from '../shared/with-access.ts';
+import { stepText } from './step-text.ts';
 import { type Choice, wayBack } from './way-back.ts';
 
 const clearLine = '\r\u001b[K';
@@ -71,7 +72,7 @@ export class Report {
 
   step(pod: string, step: Step): void {
     if (!this.#startedMs.has(pod)) this.#startedMs.set(pod, this.#io.nowMs());
-    this.#steps.set(pod, textOf(step));
+    this.#steps.set(pod, stepText(step));
     this.#progress();
   }
 
@@ -152,24 +153,6 @@ export class Report {
     const steps = [...this.#steps].map(([pod, step]) => `${pod}: ${step}`);
     const text = `${this.#moved} of ${this.#routes.size} moved; ${steps.join(', ')}`;
     this.#io.stdout.write(clearLine + text.slice(0, columns - 1));
-  }
-}
-
-function textOf(step: Step): string {
-  switch (step.kind) {
-    case 'start-bridge':
-      return 'starting the new proxy';
-    case 'drain':
-    case 'close':
-      return 'handing over';
-    case 'restart':
-      return 'restarting its own proxy';
-    case 'end':
-      return step.proxy === proxyName ? 'ending its old proxy' : 'ending the second proxy';
-    case 'wait':
-      return `waiting until ${step.until}`;
-    default:
-      return step.kind;
   }
 }
 

@@ -39,6 +39,8 @@ export interface ProxyFacts extends ImageFacts {
   readonly isSending?: boolean;
   /** How long Envoy has not answered; undefined if it answers. The other facts are from its last answer. */
   readonly silentMs?: number | undefined;
+  /** Whether the kubelet has not started its container, or has not reported that. */
+  readonly isWaiting?: boolean;
   /** Why its container does not run; undefined while it starts or runs. */
   readonly problem?: string | undefined;
 }

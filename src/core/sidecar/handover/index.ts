@@ -42,6 +42,7 @@ export {
   claimedMetadata,
   drainedMetadata,
   finishedMetadata,
+  forbiddingMetadata,
   isMixedProxy,
   type Metadata,
   movedMetadata,

@@ -116,13 +116,15 @@ export function recordedMetadata(pod: Pod, call: string): Metadata | undefined {
   return { labels, annotations: { ...annotations, [addressKey]: annotations[addressKey] || null, [startKey]: null } };
 }
 
-/** The metadata to restore while the old proxy restarts. The record is not restored yet, because the pod still depends on its bridge. */
+/** The metadata to restore first after a failure. The record stays while the pod has a bridge. */
 export function recoveringMetadata({
   labels,
   annotations: { [recordKey]: _record, ...annotations },
 }: Metadata): Metadata {
   return { labels, annotations };
 }
+
+export const forbiddingMetadata = { annotations: { [startKey]: null } } as const;
 
 /** Takes a pod that has a record from the call that has moved it so far. */
 export function claimedMetadata(pod: Pod, call: string): object {

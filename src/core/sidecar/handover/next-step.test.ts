@@ -263,12 +263,12 @@ test('an earlier bridge stays open until the new one has proved that it works', 
 
 test('a bridge has more time to start if an earlier call has ordered a restart, whose hook blocks the kubelet', () => {
   const { own } = podWithOldProxy();
-  const facts = { own, bridges: [{ ...own, name: 'fairway-proxy-2', isNew: true, isReady: false }] };
+  const facts = { own, bridges: [{ ...own, name: 'fairway-proxy-2', isNew: true, isReady: false, isWaiting: true }] };
   const kindAfter = (...marks: readonly string[]): string => {
     const began = new Map(['start-bridge', ...marks].map((mark) => [mark, 0]));
-    return nextStep(facts, { began, policy: { ...usualPolicy, graceMs: 150_000 }, nowMs: 130_000 }).kind;
+    return nextStep(facts, { began, policy: { ...usualPolicy, graceMs: 150_000 }, nowMs: 370_000 }).kind;
   };
-  assert.deepEqual([kindAfter(), kindAfter('earlier-restart')], ['failed', 'wait']);
+  assert.deepEqual([kindAfter(), kindAfter('earlier-restart')], ['forbid-start', 'wait']);
 });
 
 for (const [what, changes, nowMs, expected] of [

@@ -7,6 +7,7 @@
 // proxy still asks the clients of its connections to reconnect; it is not needed when no more requests arrive. If the bridge fails when the pod's
 // own proxy is closed already, that one restarts at once as it was before (`recover`).
 import { awaitRestart, endClosed } from './await-restart.ts';
+import { awaitStart } from './await-start.ts';
 import { type HandoverFacts, type ProxyFacts, restartFailure } from './facts.ts';
 import { closeAgain, closeOutdated, endServing, retireAll } from './retire.ts';
 import { type Clock, isWithin, type Step } from './step.ts';
@@ -74,13 +75,13 @@ function keepBridge(own: ProxyFacts, clock: Clock): Step {
 const notReady =
   'the new proxy did not get ready; check its control plane, and the one that injected the pod, which is its CA';
 
-/** It also waits after a failed pull, which the kubelet repeats. It does not wait for a bridge that has rejected its configuration: that loses connections. */
-function awaitBridge(facts: HandoverFacts, { hasRejected, problem }: ProxyFacts, clock: Clock): Step {
-  // The kubelet starts no container while it waits for the preStop hook of the pod's own proxy.
-  const blockedMs = clock.began.has('earlier-restart') ? clock.policy.graceMs : 0;
-  if (hasRejected !== true && isWithin('start-bridge', clock.policy.startMs + blockedMs, clock))
-    return { kind: 'wait', until: 'the new proxy is ready' };
-  return giveUp({ ...facts, failure: facts.failure ?? problem ?? notReady }, clock);
+/** It does not wait for a bridge that has rejected its configuration: that loses connections. */
+function awaitBridge(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step {
+  const failed = (): Step => giveUp({ ...facts, failure: facts.failure ?? bridge.problem ?? notReady }, clock);
+  if (bridge.isWaiting === true) return awaitStart(facts.own, bridge, clock) ?? failed();
+  const since = clock.began.has('bridge-waits') ? 'bridge-waits' : 'start-bridge';
+  const hasTime = bridge.hasRejected !== true && isWithin(since, clock.policy.startMs, clock);
+  return hasTime ? { kind: 'wait', until: 'the new proxy is ready' } : failed();
 }
 
 /** The application's readiness probe can fail while the pod's own proxy restarts, or because its calls do not work with the new proxy. */

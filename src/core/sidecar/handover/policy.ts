@@ -3,7 +3,9 @@
 export interface HandoverPolicy {
   /** The time in which a proxy must get ready. */
   readonly startMs: number;
-  /** How much longer that may take for the pod's own proxy, because the kubelet first waits until the old container ends. */
+  /** The time in which the kubelet must start a bridge, unless it reports a problem. It pulls one image at a time. */
+  readonly pullMs: number;
+  /** How much longer `startMs` may be for the pod's own proxy, because the kubelet first waits until the old container ends. */
   readonly graceMs: number;
   /** After this time the old container is asked to end at once, if it has no request. Otherwise that happens after `graceMs`. */
   readonly endMs: number;
@@ -28,6 +30,7 @@ export interface HandoverPolicy {
 
 export const usualPolicy: HandoverPolicy = {
   startMs: 60_000,
+  pullMs: 300_000,
   graceMs: 30_000,
   endMs: 10_000,
   proofMs: 10_000,

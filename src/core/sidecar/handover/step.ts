@@ -3,6 +3,8 @@ import type { HandoverPolicy } from './policy.ts';
 
 export type Step =
   | { readonly kind: 'start-bridge' }
+  /** From now on, a bridge that the kubelet begins to start ends at once. */
+  | { readonly kind: 'forbid-start' }
   /** The pod's own proxy restarts with the destination's image. */
   | { readonly kind: 'restart' }
   /** It restarts with the image and the control plane that it had before. `recover-again` is the second attempt. */
@@ -25,6 +27,7 @@ export type Step =
 /**
  * Start times. The keys are those of `stepKey` and `trialMarks`, and `call` for the call itself.
  * `earlier-restart` is set if an earlier call has ordered a restart that was still pending.
+ * `bridge-waits` is the last time when a new bridge had not started.
  */
 export type Began = ReadonlyMap<string, number>;
 

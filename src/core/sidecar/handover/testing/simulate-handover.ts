@@ -74,7 +74,7 @@ function letTimePass(pod: Pod, faults: Faults, passedMs: number): void {
   const { bridgeDiesAtMs = maxMs, neverReady = false, ownNeverReady = false, problemUntilMs = 0 } = faults;
   if (pod.restartsAtMs !== undefined && pod.restartsAtMs <= pod.nowMs) startOwn(pod, true);
   const problem = passedMs < problemUntilMs ? 'ErrImagePull' : undefined;
-  pod.bridges = pod.bridges.map((each) => ({ ...each, problem }));
+  pod.bridges = pod.bridges.map((each) => ({ ...each, problem, isWaiting: problem !== undefined }));
   if (passedMs >= bridgeDiesAtMs && pod.bridges.length > 0) {
     pod.bridges = [];
     pod.failure = 'the new proxy ended';

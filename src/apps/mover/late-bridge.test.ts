@@ -1,0 +1,70 @@
+// Bridges that start late, or cannot be ended. None may serve a pod whose record does not show it.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { hasUnfinishedCall, type Pod, startKey } from '../../core/sidecar/handover/index.ts';
+import { TransientError } from '../../core/std/errors.ts';
+import type { ClusterRequest } from '../../ports/cluster.ts';
+import type { MoveContext } from './move-context.ts';
+import { movePod } from './move-pod.ts';
+import { SimulatedPod } from './testing/simulated-pod.ts';
+
+const ownAdminPort = 15000;
+
+/** The bridge starts at `atMs`, whatever the pod's annotations say by then. */
+function startingAt(pod: SimulatedPod, atMs: number, reason: string): MoveContext {
+  const context = pod.context();
+  const send = async (request: ClusterRequest) => {
+    const response = await context.cluster.send(request);
+    const { status, ...rest } = response.body as Pod;
+    if (status === undefined || context.nowMs() >= atMs) return response;
+    const waiting = status.ephemeralContainerStatuses?.map(({ name }) => ({ name, state: { waiting: { reason } } }));
+    return { ...response, body: { ...rest, status: { ...status, ephemeralContainerStatuses: waiting } } };
+  };
+  return { ...context, cluster: { ...context.cluster, send } };
+}
+
+for (const [what, atMs, reason] of [
+  ['a pull of four minutes', 240_000, 'ContainerCreating'],
+  ['a repeated pull that ends after the first minute', 100_000, 'ImagePullBackOff'],
+] as const) {
+  test(`a pod moves after ${what}`, async () => {
+    const pod = new SimulatedPod();
+    const { kind } = await movePod(startingAt(pod, atMs, reason), pod.move, () => {});
+    assert.deepEqual([kind, pod.open, pod.bridges], ['done', [ownAdminPort], 1]);
+  });
+
+  test(`a bridge with a defect is ended after ${what}`, async () => {
+    const pod = new SimulatedPod({ isRejected: true });
+    const { kind } = await movePod(startingAt(pod, atMs, reason), pod.move, () => {});
+    assert.deepEqual([kind, pod.open, hasUnfinishedCall(pod)], ['failed', [ownAdminPort], false]);
+  });
+}
+
+for (const [reason, expected] of [
+  ['ContainerCreating', ['stopped', 360, true]],
+  ['ImagePullBackOff', ['failed', 120, false]],
+] as const)
+  test(`a move whose bridge stays in ${reason} has ${expected[0]} after ${expected[1]} s`, async () => {
+    const pod = new SimulatedPod();
+    const context = startingAt(pod, Number.POSITIVE_INFINITY, reason);
+    const { kind } = await movePod(context, pod.move, () => {});
+    assert.deepEqual([kind, context.nowMs() / 1000, hasUnfinishedCall(pod)], expected);
+    assert.ok(!pod.metadata.annotations?.[startKey]);
+  });
+
+test('a pod keeps its record until its bridge has been ended', async () => {
+  const pod = new SimulatedPod({ isCut: (port, nowMs) => port !== ownAdminPort && nowMs < 200_000 });
+  const context = pod.context();
+  const send = async (request: ClusterRequest) => {
+    const response = await context.cluster.send(request);
+    // The kubelet has no probe for an ephemeral container.
+    for (const each of (response.body as Pod).status?.ephemeralContainerStatuses ?? [])
+      Object.assign(each, { ready: false });
+    return response;
+  };
+  const call = () => movePod({ ...context, cluster: { ...context.cluster, send } }, pod.move, () => {});
+  await assert.rejects(call(), TransientError);
+  assert.deepEqual([hasUnfinishedCall(pod), pod.metadata.labels?.['istio.io/rev']], [true, 'old']);
+  await context.sleep(100_000);
+  assert.deepEqual([(await call()).kind, pod.open, pod.bridges], ['done', [ownAdminPort], 1]);
+});
