@@ -201,6 +201,11 @@ test('the policy stays within the limits of the API server for a large pod', asy
   assert.equal(status, 200, JSON.stringify(body));
 });
 
+test('the account can forbid the start of a bridge', async () => {
+  const { status, body } = await patch(`${pods}/web`, { metadata: { annotations: { [startKey]: '' } } });
+  assert.equal(status, 200, JSON.stringify(body));
+});
+
 /** The API server accepts the connection and then finds no node. Without the right, it answers 403. */
 test('the account can reach the ports of a pod', async () => {
   const request = { namespace, pod: 'web', port: 15000, method: 'GET', path: '/' } as const;

@@ -78,7 +78,7 @@ export class Handover {
   }
 
   async #decide(pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
-    const { proven, nowMs } = this.#context;
+    const { nowMs } = this.#context;
     const facts = await this.#watch.observe(pod, { started: this.#changes.started, began: this.#began });
     const { own } = facts;
     this.#recordFailed(pod, [own, ...facts.bridges]);
@@ -92,15 +92,20 @@ export class Handover {
     if (step.kind === 'recover' && this.#began.has('restart')) this.#watch.fail(restartFailure(own));
     for (const mark of trialMarks(facts, step, clock)) this.#began.set(mark, clock.nowMs);
     this.#recordTrial(step, pod);
-    if (step.kind === 'failed') {
-      proven.delete(this.#move.destination);
-      await this.#changes.undo(pod);
-    }
-    if (step.kind === 'stopped' && step.keepsEarlier === true) await this.#changes.keepEarlier(pod);
+    await this.#cleanUp(step, pod);
     this.#hasReachedRestart ||= step.kind === 'restart' || step.kind === 'recover';
     await this.#updateServices(pod, own, clock.policy);
     if (step.kind === 'done') return { kind: 'done', canGoBack: await this.#changes.finish(pod) };
     return 'because' in step ? step : await this.#perform(step, pod, onStep);
+  }
+
+  async #cleanUp(step: Step, pod: Pod): Promise<void> {
+    if (step.kind === 'failed') {
+      this.#context.proven.delete(this.#move.destination);
+      await this.#changes.undo(pod);
+    }
+    if (step.kind === 'stopped' && step.keepsEarlier === true) await this.#changes.keepEarlier(pod);
+    if (step.kind === 'stopped' && step.isWaiting === true) await this.#changes.leaveWaiting(pod);
   }
 
   /** Time limits begin when the kubelet has done its part. */

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasUnfinishedCall, type Pod, startKey } from '../../core/sidecar/handover/index.ts';
+import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
 import type { MoveContext } from './move-context.ts';
@@ -49,11 +50,28 @@ for (const [reason, expected] of [
     const context = startingAt(pod, Number.POSITIVE_INFINITY, reason);
     const { kind } = await movePod(context, pod.move, () => {});
     assert.deepEqual([kind, context.nowMs() / 1000, hasUnfinishedCall(pod)], expected);
-    assert.ok(!pod.metadata.annotations?.[startKey]);
+    assert.equal(pod.metadata.annotations?.[startKey], undefined);
   });
 
+test('a call that has forbidden the start still shows that it runs', async () => {
+  const [pod, values] = [new SimulatedPod(), new Set<string | undefined>()];
+  const context = startingAt(pod, Number.POSITIVE_INFINITY, 'ErrImagePull');
+  await movePod(context, pod.move, () => values.add(pod.metadata.annotations?.[startKey]));
+  assert.deepEqual([...values], [undefined, '}', '']);
+});
+
+test('the way back waits for a bridge that has not started, and ends it', async () => {
+  const pod = new SimulatedPod();
+  const context = startingAt(pod, 800_000, 'ContainerCreating');
+  const destination = { revision: 'old', image: 'proxyv2:old', address: 'istiod-old:15012' };
+  const back = () => movePod(context, { ...pod.move, destination, injected: injectedPod('old') }, () => {});
+  await movePod(context, pod.move, () => {});
+  assert.deepEqual([(await back()).kind, hasUnfinishedCall(pod)], ['stopped', true]);
+  assert.deepEqual([(await back()).kind, hasUnfinishedCall(pod), pod.open], ['done', false, [ownAdminPort]]);
+});
+
 test('a pod keeps its record until its bridge has been ended', async () => {
-  const pod = new SimulatedPod({ isCut: (port, nowMs) => port !== ownAdminPort && nowMs < 200_000 });
+  const pod = new SimulatedPod({ isCut: (port, nowMs) => port !== ownAdminPort && nowMs < 400_000 });
   const context = pod.context();
   const send = async (request: ClusterRequest) => {
     const response = await context.cluster.send(request);
@@ -64,7 +82,8 @@ test('a pod keeps its record until its bridge has been ended', async () => {
   };
   const call = () => movePod({ ...context, cluster: { ...context.cluster, send } }, pod.move, () => {});
   await assert.rejects(call(), TransientError);
+  await assert.rejects(call(), TransientError);
   assert.deepEqual([hasUnfinishedCall(pod), pod.metadata.labels?.['istio.io/rev']], [true, 'old']);
-  await context.sleep(100_000);
+  await context.sleep(200_000);
   assert.deepEqual([(await call()).kind, pod.open, pod.bridges], ['done', [ownAdminPort], 1]);
 });

@@ -19,6 +19,7 @@ import {
   recordOf,
   recoveringMetadata,
   restartedMetadata,
+  runningBridges,
   type Step,
   stepKey,
 } from '../../core/sidecar/handover/index.ts';
@@ -64,7 +65,7 @@ export class PodChanges {
       case 'start-bridge':
         return await this.#startBridge(pod);
       case 'forbid-start':
-        return await this.#claim.patch(forbiddingMetadata);
+        return await this.#patch(forbiddingMetadata(pod, 'continues'));
       case 'restart':
         return await restartProxy(this.#pod, pod, {
           image: this.#move.destination.image,
@@ -132,8 +133,8 @@ export class PodChanges {
     this.#mayAdopt = false;
     const { metadata = presentMetadata(pod) } = this.#before ?? {};
     await this.#claim.confirm(pod);
-    await this.#pod.patch({ metadata: this.#claim.guard(recoveringMetadata(metadata)) });
-    await this.#endBridge(pod);
+    await this.#patch(recoveringMetadata(metadata));
+    for (const { name } of runningBridges(pod)) await endProxy(this.#pod, pod, name);
     await this.#release(pod, metadata);
   }
 
@@ -142,12 +143,19 @@ export class PodChanges {
     this.#mayAdopt = false;
     await this.#claim.confirm(pod);
     if (this.#earlier !== undefined) await this.#claim.patch(this.#earlier);
-    await this.#endBridge(pod);
-  }
-
-  async #endBridge(pod: Pod): Promise<void> {
     const bridge = bridgeStatusOf(pod, this.#started ?? '');
     if (bridge?.state?.running !== undefined) await endProxy(this.#pod, pod, bridge.name);
+  }
+
+  /** The record stays, so that another call watches the bridge. */
+  async leaveWaiting(pod: Pod): Promise<void> {
+    await this.#claim.confirm(pod);
+    await this.#patch(forbiddingMetadata(pod, 'ends'));
+  }
+
+  /** For metadata without the record. */
+  async #patch(metadata: object): Promise<void> {
+    await this.#pod.patch({ metadata: this.#claim.guard(metadata) });
   }
 
   /** Returns whether the pod can go back. */

@@ -62,5 +62,6 @@ export class PodWatch {
 
 /** Why the bridge of this call has ended although nothing ended it. */
 function unexpectedEnd(pod: Pod, { started, began }: Call): string | undefined {
-  return started === undefined || began.has(`end ${started}`) ? undefined : endOfBridge(pod, started);
+  const end = started === undefined || began.has(`end ${started}`) ? undefined : endOfBridge(pod, started);
+  return end && began.has('forbid-start') ? `${end}. Its image has probably arrived too late; repeat the move` : end;
 }

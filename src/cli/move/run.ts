@@ -42,7 +42,7 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
   if (flags.allNamespaces === true && workloads.length > 0)
     throw new UsageError('--all-namespaces moves all workloads', { hint: 'leave it out, or choose pods with -l' });
   const rules = await readCallRules(flags, io);
-  const connection = withRetries(await connectCluster(flags, io));
+  const connection = await connectCluster(flags, io);
   const { signal, onInterrupt, done } = interruptions();
   try {
     writeProblems(remoteFindings(await configurationsOf(connection).catch(noneIfForbidden)), io);
@@ -106,24 +106,25 @@ interface Call extends Omit<Interruptions, 'done'>, CallRules {
 
 /** Returns the number of pods that have begun. */
 async function moveNamespace(call: Call, io: Io): Promise<number> {
-  const { connection, namespace, workloads, flags, proven, read } = call;
+  const { connection, namespace, workloads, flags, read } = call;
   const isBack = flags.back === true;
-  const { revision: usual, hold } = (await readWanted({ ...io, cluster: connection }, namespace, read?.rules)) ?? {};
+  const cluster = withRetries(connection);
+  const { revision: usual, hold } = (await readWanted({ ...io, cluster }, namespace, read?.rules)) ?? {};
   if (hold !== undefined) writeLine(io.stderr, `note: ${describeHold(hold)}`);
   else if (call.isGuessed && !isBack && flags.to === undefined) throw unknownRevision();
   const revision = flags.to ?? usual;
-  const gate = new RestartGate(connection, namespace, io.nowMs);
-  if (flags.dryRun !== true) await gate.restoreAll();
+  const context = contextOf(call, io);
+  if (flags.dryRun !== true) await context.gate.restoreAll();
   const pods = await selectPods(connection, { ...flags, namespace, workloads, selector: flags.selector });
   const selecting = await call.readSelectors(namespace);
-  const metrics = await readMetrics(connection, namespace);
-  const stuck = await readStuckPods(connection, namespace, io.nowMs());
+  const metrics = await readMetrics(cluster, namespace);
+  const stuck = await readStuckPods(cluster, namespace, io.nowMs());
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, stuck, isRetired: read?.rules.isRetired };
   const candidates = await inBatches(pods, (pod) => prepare(pod, wanted, call, io));
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? pod.metadata.name : []));
-  writeProblems(await readAutoscalerWarnings(connection, namespace, moving), io);
+  writeProblems(await readAutoscalerWarnings(cluster, namespace, moving), io);
   if (!isBack) writeProblems(await call.warnings.ofSettings(candidates), io);
-  await moveOrShow(candidates, contextOf(connection, { gate, proven, flags, io }), call);
+  await moveOrShow(candidates, context, call);
   call.warnings.remember(candidates, wanted);
   return moving.slice(0, flags.atMost).length;
 }
@@ -136,7 +137,12 @@ async function prepare(pod: Pod, wanted: Omit<Wanted, 'podHttp'>, call: Call, io
     !isPodReady(pod) && isLowerVersion(wanted.revision ?? '', proxyRevision(pod.metadata) ?? '', read?.fleet);
   const prepared =
     (isAllBack ? refuseUpgradeBack(pod, read?.fleet) : undefined) ??
-    (await preparePod(connection, pod, { ...wanted, isUrgent, podHttp: connection.podHttp, nowMs: io.nowMs() }));
+    (await preparePod(withRetries(connection), pod, {
+      ...wanted,
+      isUrgent,
+      podHttp: connection.podHttp,
+      nowMs: io.nowMs(),
+    }));
   if (flags.allowConfigLoss) return { pod, prepared: allowConfigLoss(prepared) };
   return { pod, prepared: refuseConfigLoss({ pod, prepared }, read?.fleet) };
 }
@@ -148,15 +154,13 @@ function leave(left: readonly string[], io: Io): void {
   writeLine(io.stdout, `not begun: ${pluralize(left.length, 'namespace')} (${listNames(left)})`);
 }
 
-function contextOf(
-  connection: Connection,
-  { gate, proven, flags, io }: Pick<MoveContext, 'gate' | 'proven'> & { readonly flags: MoveFlags; readonly io: Io },
-): MoveContext {
+/** A handover repeats its requests itself. It must not wait half a minute for one, as a Retry-After can ask. */
+function contextOf({ connection, namespace, proven, flags }: Call, io: Io): MoveContext {
   return {
     cluster: connection,
     podHttp: connection.podHttp,
     policy: { ...usualPolicy, connectionsMs: flags.waitForConnections },
-    gate,
+    gate: new RestartGate(connection, namespace, io.nowMs),
     proven,
     starts: new StartLimit(),
     nowMs: io.nowMs,
@@ -164,11 +168,8 @@ function contextOf(
   };
 }
 
-async function moveOrShow(
-  candidates: readonly Candidate[],
-  context: MoveContext,
-  { flags, report, signal, read }: Call,
-): Promise<void> {
+async function moveOrShow(candidates: readonly Candidate[], context: MoveContext, call: Call): Promise<void> {
+  const { connection, namespace, flags, report, signal, read } = call;
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? { pod, ...prepared } : []));
   const begun = moving.slice(0, flags.atMost);
   for (const { pod, prepared } of candidates) report.prepared(pod.metadata.name, prepared);
@@ -182,7 +183,7 @@ async function moveOrShow(
       onResult: (pod: string, result: PodResult) => report.result(pod, result),
     });
   } finally {
-    await context.gate.restoreAll();
+    await new RestartGate(withRetries(connection), namespace, context.nowMs).restoreAll();
   }
   report.left(moving.length - begun.length);
 }

@@ -18,6 +18,8 @@ export interface Faults {
   readonly isCut?: (port: number, nowMs: number) => boolean;
   /** An image that cannot be pulled. */
   readonly missingImage?: string;
+  /** What the kubelet reports for it. */
+  readonly pullReason?: string;
   /** The control plane that the bridge reports. */
   readonly bridgeAddress?: string;
   /** The Envoy of the new control plane rejects its clusters. */

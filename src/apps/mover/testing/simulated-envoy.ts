@@ -32,6 +32,6 @@ export function running(name: string, start: number, image = ''): ContainerStatu
   return { name, image, containerID: `${name}-${start}`, ready: true, state: { running: {} } };
 }
 
-export function unpulled(name: string): ContainerStatus {
-  return { name, state: { waiting: { reason: 'ErrImagePull' } } };
+export function unpulled(name: string, reason = 'ErrImagePull'): ContainerStatus {
+  return { name, state: { waiting: { reason } } };
 }

@@ -143,7 +143,7 @@ export class SimulatedPod {
     const started = (this.#object.spec.ephemeralContainers ?? []).slice(this.bridges);
     for (const { name, image } of started) {
       const isMissing = image === this.#faults.missingImage;
-      this.#statuses.bridges.push(isMissing ? unpulled(name) : running(name, 1, image));
+      this.#statuses.bridges.push(isMissing ? unpulled(name, this.#faults.pullReason) : running(name, 1, image));
       if (!isMissing) this.#start(bridgePorts({ name }).admin, this.#faults.bridgeAddress ?? this.#address);
     }
     if (imageOf(this.#object) !== before) this.#kubelet.seesAtMs = this.#nowMs + (this.#faults.kubeletLag?.ms ?? 0);

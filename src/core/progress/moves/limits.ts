@@ -6,8 +6,8 @@ import { isUrgent, type Move, type Pending, stopKey } from './pending.ts';
 
 /** If fewer namespaces have all places, each further one can still move one pod. */
 const fewestNamespaces = 25;
-/** A move that takes this long waits for connections, or does not end. */
-const slowMs = 120_000;
+/** A move that takes this long waits for connections, or does not end. One whose image cannot be pulled has failed by then. */
+const slowMs = 150_000;
 
 /** @param draining the uids of running pods that wait for connections */
 export function hasRoom(move: Move, running: readonly Move[], draining: ReadonlySet<string>): boolean {

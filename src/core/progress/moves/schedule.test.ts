@@ -473,7 +473,7 @@ for (const namespace of ['held', 'shop'])
     for (const pod of [...workloads(30, 'a'), ...workloads(30, 'b')]) cluster.put(pod, newer, { [moverKey]: 'moving' });
     assert.equal(cluster.pass().length, 50);
     for (const pod of workloads(2, namespace)) cluster.put(pod, older);
-    assert.deepEqual(cluster.pass(120_000), [`${namespace}/w0/0`]);
+    assert.deepEqual(cluster.pass(150_000), [`${namespace}/w0/0`]);
   });
 
 test('many namespaces get no further places', () => {
@@ -517,7 +517,7 @@ test('successes double the moves at a time, and count for ten minutes', () => {
 
 test('three moves that never end do not stop an upgrade', () => {
   const cluster = new Cluster({}, workloads(4));
-  assert.deepEqual([cluster.pass().length, cluster.pass(60_000).length, cluster.pass(60_000).length], [3, 0, 1]);
+  assert.deepEqual([cluster.pass().length, cluster.pass(125_000).length, cluster.pass(25_000).length], [3, 0, 1]);
 });
 
 test('a revision tag in rollouts.yml stands for its revision', () => {

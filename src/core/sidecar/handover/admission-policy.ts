@@ -141,8 +141,8 @@ function podRules(isAllowedImage: string, otherKeys: MetadataKeys): PolicyRules 
       isMetadataSame({ labels, annotations }),
     ),
     // It becomes a part of the bridge's configuration.
-    [`the annotation ${startKey} must be ${startValue}`]: onPod(
-      `variables.after.metadata.?annotations[?"${startKey}"].orValue("${startValue}") == "${startValue}"`,
+    [`the annotation ${startKey} must be ${startValue} or empty`]: onPod(
+      `variables.after.metadata.?annotations[?"${startKey}"].orValue("") in ["${startValue}", ""]`,
     ),
     [`the annotation ${addressKey} must be HOST:PORT, and must not lead to a CA without the mesh's TLS`]: onPod(
       `!${address('after')}.hasValue() || ${address('after')} == ${address('before')} || variables.proxies.exists(p, ${isControlPlane(`${address('after')}.value()`)})`,

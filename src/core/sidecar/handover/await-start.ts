@@ -1,21 +1,38 @@
 // The steps while the kubelet has not started a bridge. After a pull, it starts the bridge with the annotations that the pod had before the
 // pull. So a bridge can start although it no longer may, and a move that has ended by then would leave it serving unchecked.
 import type { ProxyFacts } from './facts.ts';
+import { retireAll } from './retire.ts';
 import { type Clock, isWithin, type Step } from './step.ts';
 
-const waiting: Step = { kind: 'wait', until: 'the node has the new image' };
-const notStarted = 'the kubelet has not started the new proxy, but still can; check whether its node is pulling images';
+const waiting = { kind: 'wait', until: 'the node has the new image' } as const;
+const waitingLong: Step = { ...waiting, isLong: true };
+const stillWaiting: Step = {
+  kind: 'stopped',
+  because: 'the kubelet has not started the new proxy, but still can. Its node may be pulling images; repeat the move',
+  isWaiting: true,
+};
 
-/** Undefined if the move has to give up. */
+/** For a bridge that the move needs. Undefined if the move has to give up. */
 export function awaitStart(own: ProxyFacts, { problem }: ProxyFacts, clock: Clock): Step | undefined {
   const { began, policy } = clock;
   // The kubelet starts no container while it waits for the preStop hook of the pod's own proxy.
   const blockedMs = began.has('earlier-restart') ? policy.graceMs : 0;
-  const limitMs = problem === undefined ? policy.pullMs : policy.startMs;
-  if (!began.has('forbid-start') && isWithin('start-bridge', limitMs + blockedMs, clock)) return waiting;
+  const hasTime = (ms: number): boolean =>
+    !began.has('forbid-start') && isWithin('start-bridge', ms + blockedMs, clock);
+  if (hasTime(policy.startMs)) return waiting;
+  if (problem === undefined && own.isOpen && hasTime(policy.pullMs)) return waitingLong;
   if (!own.isOpen || !own.isReady) return undefined;
   if (!began.has('forbid-start')) return { kind: 'forbid-start' };
   // The status does not show whether the kubelet repeats a failed pull at this moment.
-  if (isWithin('forbid-start', policy.startMs, clock)) return waiting;
-  return problem === undefined ? { kind: 'stopped', because: notStarted } : undefined;
+  if (isWithin('forbid-start', policy.startMs, clock)) return waitingLong;
+  return problem === undefined ? stillWaiting : undefined;
+}
+
+/** Ends the bridges that a move does not need. One that has not started has no port for that yet. */
+export function retireUnneeded(bridges: readonly ProxyFacts[], clock: Clock): Step | undefined {
+  const { started = [], late } = Object.groupBy(bridges, ({ isWaiting }) => (isWaiting === true ? 'late' : 'started'));
+  const step = retireAll(started, clock);
+  if (step !== undefined || late === undefined) return step;
+  if (!clock.began.has('forbid-start')) return { kind: 'forbid-start' };
+  return isWithin('forbid-start', clock.policy.pullMs, clock) ? waitingLong : stillWaiting;
 }

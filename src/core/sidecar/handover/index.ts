@@ -72,6 +72,7 @@ export {
   proxyName,
   proxyOf,
   proxyStatusOf,
+  runningBridges,
 } from './pod.ts';
 export { type HandoverPolicy, longestGraceSeconds, usualPolicy } from './policy.ts';
 export {

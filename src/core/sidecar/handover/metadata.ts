@@ -124,7 +124,11 @@ export function recoveringMetadata({
   return { labels, annotations };
 }
 
-export const forbiddingMetadata = { annotations: { [startKey]: null } } as const;
+/** While the call continues, the annotation is only emptied. Without it and without a running bridge, the mover would take the pod over. */
+export function forbiddingMetadata({ metadata }: Pod, call: 'continues' | 'ends'): object {
+  const stays = call === 'continues' && metadata.annotations?.[startKey] !== undefined;
+  return { annotations: { [startKey]: stays ? '' : null } };
+}
 
 /** Takes a pod that has a record from the call that has moved it so far. */
 export function claimedMetadata(pod: Pod, call: string): object {

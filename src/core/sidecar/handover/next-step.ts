@@ -7,7 +7,7 @@
 // proxy still asks the clients of its connections to reconnect; it is not needed when no more requests arrive. If the bridge fails when the pod's
 // own proxy is closed already, that one restarts at once as it was before (`recover`).
 import { awaitRestart, endClosed } from './await-restart.ts';
-import { awaitStart } from './await-start.ts';
+import { awaitStart, retireUnneeded } from './await-start.ts';
 import { type HandoverFacts, type ProxyFacts, restartFailure } from './facts.ts';
 import { closeAgain, closeOutdated, endServing, retireAll } from './retire.ts';
 import { type Clock, isWithin, type Step } from './step.ts';
@@ -21,9 +21,8 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   const isRetiring = areRetiring(bridges, clock);
   if (own.isNew && own.isOpen && (own.isReady || isRetiring)) {
     const waiting = isRetiring ? undefined : awaitSettling(facts, clock);
-    return (
-      waiting ?? retireAll(bridges, clock) ?? awaitPod(facts, clock) ?? awaitSecondTrial(clock) ?? { kind: 'done' }
-    );
+    const retiring = waiting ?? retireUnneeded(bridges, clock);
+    return retiring ?? awaitPod(facts, clock) ?? awaitSecondTrial(clock) ?? { kind: 'done' };
   }
   const bridge = bridges.find(({ isNew, isOpen }) => isNew && isOpen);
   // Ephemeral containers cannot be removed from a pod, so a call adds only one.

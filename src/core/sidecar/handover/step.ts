@@ -10,7 +10,7 @@ export type Step =
   /** It restarts with the image and the control plane that it had before. `recover-again` is the second attempt. */
   | { readonly kind: 'recover' | 'recover-again' }
   | { readonly kind: 'drain' | 'close' | 'end'; readonly proxy: string }
-  /** `isLong`: that can take many minutes, in which new connections already reach the new proxy. */
+  /** `isLong`: that can take many minutes, so the rollback of other pods does not wait for it. */
   | { readonly kind: 'wait'; readonly until: string; readonly isLong?: true }
   /** The pod has one proxy, and it is new. */
   | { readonly kind: 'done' }
@@ -20,9 +20,15 @@ export type Step =
   | { readonly kind: 'failed'; readonly because: string }
   /**
    * The pod or its own proxy does not get ready, so other pods must not follow. `isFinal`: repeating the move would not help.
-   * `keepsEarlier`: the bridge of an earlier move serves the pod.
+   * `keepsEarlier`: the bridge of an earlier move serves the pod. `isWaiting`: the kubelet can still start a bridge.
    */
-  | { readonly kind: 'stopped'; readonly because: string; readonly isFinal?: true; readonly keepsEarlier?: true };
+  | {
+      readonly kind: 'stopped';
+      readonly because: string;
+      readonly isFinal?: true;
+      readonly keepsEarlier?: true;
+      readonly isWaiting?: true;
+    };
 
 /**
  * Start times. The keys are those of `stepKey` and `trialMarks`, and `call` for the call itself.
