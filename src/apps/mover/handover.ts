@@ -177,6 +177,7 @@ export class Handover {
     await this.#claim.confirm(pod);
     this.#failed = { step, pod };
     this.#wasMoving = true;
+    if (step.kind === 'start-bridge') this.#began.delete('forbid-start');
     await this.#changes.act(step, pod);
     this.#failed = undefined;
     this.#began.set(stepKey(step), this.#context.nowMs());

@@ -70,8 +70,9 @@ test('the way back waits for a bridge that has not started, and ends it', async 
   assert.deepEqual([(await back()).kind, hasUnfinishedCall(pod), pod.open], ['done', false, [ownAdminPort]]);
 });
 
-test('a pod keeps its record until its bridge has been ended', async () => {
-  const pod = new SimulatedPod({ isCut: (port, nowMs) => port !== ownAdminPort && nowMs < 400_000 });
+/** The ports of the bridge cannot be reached until `untilMs`. */
+function unreachable(untilMs: number) {
+  const pod = new SimulatedPod({ isCut: (port, nowMs) => port !== ownAdminPort && nowMs < untilMs });
   const context = pod.context();
   const send = async (request: ClusterRequest) => {
     const response = await context.cluster.send(request);
@@ -81,6 +82,16 @@ test('a pod keeps its record until its bridge has been ended', async () => {
     return response;
   };
   const call = () => movePod({ ...context, cluster: { ...context.cluster, send } }, pod.move, () => {});
+  return { pod, context, call };
+}
+
+test('a move continues if its bridge answers before it could be ended', async () => {
+  const { pod, call } = unreachable(80_000);
+  assert.deepEqual([(await call()).kind, pod.open, pod.cuts], ['done', [ownAdminPort], 0]);
+});
+
+test('a pod keeps its record until its bridge has been ended', async () => {
+  const { pod, context, call } = unreachable(400_000);
   await assert.rejects(call(), TransientError);
   await assert.rejects(call(), TransientError);
   assert.deepEqual([hasUnfinishedCall(pod), pod.metadata.labels?.['istio.io/rev']], [true, 'old']);

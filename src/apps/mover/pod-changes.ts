@@ -36,7 +36,7 @@ export class PodChanges {
   readonly #nowMs: () => number;
   readonly #attempts = new Map<string, number>();
   #started: string | undefined;
-  /** False once the call has adopted a bridge, or has begun to restore the metadata. */
+  /** False once the call has adopted a bridge, or has given up its bridge. */
   #mayAdopt = true;
   /** The pod's metadata and the image of its own proxy before this call changed them. */
   #before: { readonly metadata: Metadata; readonly image: string | undefined } | undefined;
@@ -130,11 +130,12 @@ export class PodChanges {
 
   /** The pod's own proxy serves, so only the bridge and the metadata have to go. The record goes last: only it shows that a bridge is left. */
   async undo(pod: Pod): Promise<void> {
-    this.#mayAdopt = false;
     const { metadata = presentMetadata(pod) } = this.#before ?? {};
     await this.#claim.confirm(pod);
     await this.#patch(recoveringMetadata(metadata));
     for (const { name } of runningBridges(pod)) await endProxy(this.#pod, pod, name);
+    // Until here, a bridge that answers again can still be used, and then needs its metadata back.
+    this.#mayAdopt = false;
     await this.#release(pod, metadata);
   }
 

@@ -104,10 +104,10 @@ for (const [image, expected] of [
     assert.deepEqual([kind, recordOf(pod)?.image ?? 'proxyv2:old', pod.open], ['moved', expected, [15000]]);
   });
 
-test('a move whose image is still being pulled has not failed, so that the mover returns to the pod', async () => {
+test('a move whose image is still being pulled counts as failed, so that few pods get such a bridge', async () => {
   const { move } = await stoppedUpgrade('upgrade', { missingImage: 'proxyv2:third', pullReason: 'ContainerCreating' });
   await move({ reason: 'interrupted', to: 'old', isRecalled: true });
-  assert.match(JSON.stringify(await move({ reason: 'upgrade', to: 'third' })), /"later".*pulling images/);
+  assert.match(JSON.stringify(await move({ reason: 'upgrade', to: 'third' })), /"failed".*pulling images/);
 });
 
 test('a hold leaves a pod that `fairway move` has finished meanwhile', async () => {

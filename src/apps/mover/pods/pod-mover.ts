@@ -129,8 +129,6 @@ export class PodMover {
     if (after === undefined || isOver(after) || outcome.kind === 'gone') return gone;
     if (outcome.kind === 'taken-over') return { kind: 'later', because: 'another call has taken over' };
     await mark(client, outcome.kind === 'stays' || outcome.kind === 'stopped' ? 'bridged' : null);
-    // A failure would stop the workload, and nothing would check the bridge when it starts.
-    if ('isWaiting' in outcome) return { kind: 'later', because: outcome.because };
     if (outcome.kind === 'done') return { kind: 'moved', way: 'in-place' };
     if (outcome.kind === 'stays') return { kind: 'moved', way: 'in-place', staysBecause: outcome.because };
     return failed('in-place', outcome.because);

@@ -8,7 +8,8 @@ const waiting = { kind: 'wait', until: 'the node has the new image' } as const;
 const waitingLong: Step = { ...waiting, isLong: true };
 const stillWaiting: Step = {
   kind: 'stopped',
-  because: 'the kubelet has not started the new proxy, but still can. Its node may be pulling images; repeat the move',
+  because:
+    'the kubelet has not started the new proxy, and may still be pulling images. That proxy would serve unchecked, so repeat the move, take it back, or replace the pod',
   isWaiting: true,
 };
 
@@ -24,8 +25,14 @@ export function awaitStart(own: ProxyFacts, { problem }: ProxyFacts, clock: Cloc
   if (!own.isOpen || !own.isReady) return undefined;
   if (!began.has('forbid-start')) return { kind: 'forbid-start' };
   // The status does not show whether the kubelet repeats a failed pull at this moment.
-  if (isWithin('forbid-start', policy.startMs, clock)) return waitingLong;
-  return problem === undefined ? stillWaiting : undefined;
+  return isWithin('forbid-start', policy.startMs, clock) ? waitingLong : undefined;
+}
+
+/** Set if the pod has to keep its record although the move has failed. */
+export function stopIfWaiting(bridges: readonly ProxyFacts[]): Step | undefined {
+  return bridges.some(({ isWaiting, problem }) => isWaiting === true && problem === undefined)
+    ? stillWaiting
+    : undefined;
 }
 
 /** Ends the bridges that a move does not need. One that has not started has no port for that yet. */

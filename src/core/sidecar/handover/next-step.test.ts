@@ -261,6 +261,13 @@ test('an earlier bridge stays open until the new one has proved that it works', 
   assert.deepEqual([kindWith(0), kindWith(10_000)], ['wait', 'close']);
 });
 
+test('a pod keeps its record if its own proxy has recovered and its bridge can still start', () => {
+  const { own } = podWithOldProxy();
+  const bridges = [{ ...own, name: 'fairway-proxy-1', isNew: true, isReady: false, isWaiting: true }];
+  const step = nextStep({ own, bridges }, { began: new Map([['recover', 0]]), policy: usualPolicy, nowMs: 5000 });
+  assert.partialDeepStrictEqual(step, { kind: 'stopped', isWaiting: true });
+});
+
 test('a bridge has more time to start if an earlier call has ordered a restart, whose hook blocks the kubelet', () => {
   const { own } = podWithOldProxy();
   const facts = { own, bridges: [{ ...own, name: 'fairway-proxy-2', isNew: true, isReady: false, isWaiting: true }] };

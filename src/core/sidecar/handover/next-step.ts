@@ -7,7 +7,7 @@
 // proxy still asks the clients of its connections to reconnect; it is not needed when no more requests arrive. If the bridge fails when the pod's
 // own proxy is closed already, that one restarts at once as it was before (`recover`).
 import { awaitRestart, endClosed } from './await-restart.ts';
-import { awaitStart, retireUnneeded } from './await-start.ts';
+import { awaitStart, retireUnneeded, stopIfWaiting } from './await-start.ts';
 import { type HandoverFacts, type ProxyFacts, restartFailure } from './facts.ts';
 import { closeAgain, closeOutdated, endServing, retireAll } from './retire.ts';
 import { type Clock, isWithin, type Step } from './step.ts';
@@ -141,7 +141,7 @@ function giveUp(facts: HandoverFacts, clock: Clock): Step {
   const defective = bridges.filter(({ defect }) => own.isOpen && defect !== undefined);
   if (!own.isOpen || !own.isReady || own.isMixed === true)
     return keepEarlierBridge(facts, clock) ?? endServing(defective, clock) ?? { kind: 'recover' };
-  return endServing(bridges, clock) ?? { kind: 'failed', because: reasonOf(facts, clock) };
+  return fail(facts, clock);
 }
 
 /** The bridge of an earlier move may have a certificate or configuration that a new proxy no longer gets. Undefined if none serves. */
@@ -156,7 +156,7 @@ function keepEarlierBridge(facts: HandoverFacts, clock: Clock): Step | undefined
 
 /** The pod's own proxy restarts as it was before the move, because the new one does not start, or the bridge has ended. */
 function recovered(facts: HandoverFacts, clock: Clock): Step {
-  const { own, bridges } = facts;
+  const { own } = facts;
   const hasTime = isWithin(clock.began.has('recover-again') ? 'recover-again' : 'recover', clock.policy.startMs, clock);
   // An earlier call has set the image, so the kubelet still ends this container.
   if (own.isOutdated === true && own.isReady) return { kind: 'stopped', because: restartFailure(own) };
@@ -164,8 +164,7 @@ function recovered(facts: HandoverFacts, clock: Clock): Step {
   const isEnding = hasTime && own.mayBeOutdated === true && clock.began.has('restart');
   if (own.isMixed === true && own.isOpen && own.isReady && !clock.began.has('restart'))
     return stillMixed(facts, hasTime, clock);
-  if (own.isOpen && own.isReady && !isEnding)
-    return endServing(bridges, clock) ?? { kind: 'failed', because: reasonOf(facts, clock) };
+  if (own.isOpen && own.isReady && !isEnding) return fail(facts, clock);
   if (hasTime) return endClosed(own, 'recover', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready again" };
   const because = `${reasonOf(facts, clock)}. Its own proxy does not get ready either`;
   return {
@@ -182,6 +181,11 @@ function stillMixed(facts: HandoverFacts, hasTime: boolean, clock: Clock): Step 
   if (hasTime) return { kind: 'wait', until: "the pod's own proxy is ready again" };
   const because = `${reasonOf(facts, clock)}. Its own proxy has restarted with the new control plane, so replace the pod`;
   return endServing(facts.bridges, clock) ?? { kind: 'stopped', because, isFinal: true };
+}
+
+function fail(facts: HandoverFacts, clock: Clock): Step {
+  const { bridges } = facts;
+  return endServing(bridges, clock) ?? stopIfWaiting(bridges) ?? { kind: 'failed', because: reasonOf(facts, clock) };
 }
 
 function reasonOf({ own, bridges, failure }: HandoverFacts, { began }: Clock): string {
