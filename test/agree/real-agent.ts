@@ -174,6 +174,8 @@ interface Recorder {
   readonly setAdmin: (port: number) => void;
   /** POST requests of the agent to Envoy. */
   readonly posts: readonly string[];
+  /** The changes of the health port's limit. They are not among `posts`, because every scenario has them. */
+  readonly limits: readonly string[];
   /** Polls of active connections and requests. */
   readonly counts: readonly string[];
 }
@@ -181,12 +183,12 @@ interface Recorder {
 const lateMs = 3000;
 
 async function startRecorder(t: TestContext, answers: readonly CountAnswer[]): Promise<Recorder> {
-  const posts: string[] = [];
+  const [posts, limits]: [string[], string[]] = [[], []];
   const counts: string[] = [];
   let admin = 0;
   const answer = (asked: IncomingMessage, response: ServerResponse): void => {
     const url = decodeURIComponent(asked.url ?? '');
-    if (asked.method === 'POST') posts.push(url);
+    if (asked.method === 'POST') (url.includes('health_limit') ? limits : posts).push(url);
     const isCount = url.includes('_active');
     if (isCount) counts.push(url);
     const how = isCount ? answers[counts.length - 1] : 'envoy';
@@ -202,7 +204,7 @@ async function startRecorder(t: TestContext, answers: readonly CountAnswer[]): P
     server.closeAllConnections();
   });
   const { port } = server.address() as AddressInfo;
-  return { port, posts, counts, setAdmin: (to) => void (admin = to) };
+  return { port, posts, limits, counts, setAdmin: (to) => void (admin = to) };
 }
 
 function forward(port: number, { method, url, headers }: IncomingMessage, response: ServerResponse): void {

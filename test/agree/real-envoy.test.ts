@@ -178,9 +178,11 @@ const trials: readonly Trial[] = [
     options: {},
     observe: async (running) => {
       process.kill(envoyOf(running), 'SIGSEGV');
-      return { ...(await theEnd(running)), terminationLog: existsSync(join(running.folder, 'termination-log')) };
+      const end = await theEnd(running);
+      const terminationLog = existsSync(join(running.folder, 'termination-log'));
+      return { ...end, terminationLog, limits: running.recorder.limits };
     },
-    improves: { code: 'exit-code', terminationLog: 'exit-code' },
+    improves: { code: 'exit-code', terminationLog: 'exit-code', limits: 'health-limit' },
   },
   {
     what: 'SIGTERM, and the drain duration passes',

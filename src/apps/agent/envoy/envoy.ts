@@ -57,7 +57,7 @@ export function createEnvoy(options: EnvoyOptions, context: Context, hooks: Envo
 }
 
 function trackReadiness(
-  { admin }: EnvoyOptions,
+  { admin, policy }: EnvoyOptions,
   { host }: Context,
   envoy: Supervisor,
   agentFacts: EnvoyHooks['agentFacts'],
@@ -69,7 +69,7 @@ function trackReadiness(
   const readiness = async (): Promise<Readiness> => {
     if (!envoy.isStarted()) return { ready: false, reason: 'Envoy has not been started yet' };
     const verdict = await check();
-    limitHealthPort(verdict.ready);
+    limitHealthPort(verdict.ready && policy.enabled['health-limit']);
     if (verdict.ready) readyAfterMs ??= host.clock.nowMs() - createdMs;
     // Before the caller learns it, because SIGTERM may follow at once.
     if (verdict.ready && envoy.state().at === 'starting') envoy.feed({ kind: 'ready' });

@@ -23,6 +23,8 @@ export const improvementDocs = {
   'soft-stop':
     'the agent stops Envoy with SIGTERM, so that Envoy writes its access logs, and sends SIGKILL one second later',
   'status-until-exit': 'the status port answers until the agent exits; `/healthz/ready` returns 503 from SIGTERM on',
+  'health-limit':
+    'while the proxy is ready, Envoy forwards at most 20 requests per second from port 15021 to the agent, and answers the others with 200',
   'held-certificate': 'a certificate is served until it expires, even if the CA fails to renew it',
   'exit-code':
     'if Envoy exits by itself, the agent exits with its status (128+n for a signal) and writes the reason to the termination log. If SIGTERM arrives before Envoy was ever ready, or after `wait` has timed out, the agent exits with 69, so that the kubelet restarts it with restartPolicy OnFailure. For this, `wait` must be able to write ./etc/istio/proxy/wait-failed',
