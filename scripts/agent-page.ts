@@ -41,7 +41,7 @@ Port 15020, or \`statusPort\` of ProxyConfig; 0 turns it off.
 
 | path | clients | response |
 |---|---|---|
-| \`/healthz/ready\` | all | 200 when Envoy has its configuration and is live; 503 with the reason before that, and after SIGTERM. \`/drain\` does not change it |
+| \`/healthz/ready\` | all | 200 when Envoy has its configuration and is live; 503 with the reason before that, and after SIGTERM. \`/drain\` does not change it. Port 15021 forwards to this path, [up to a limit](../how-to/use-the-agent-image.md#floods-of-the-health-port) |
 | \`/metrics\`, \`/stats/prometheus\` | all, or this machine with \`METRICS_LOCALHOST_ACCESS_ONLY\` | metrics of the agent, Envoy and the application, one after the other, with gzip or zstd on request; at most 25 requests per second from each address |
 | \`/app-health/…\`, \`/app-lifecycle/…\` | all | the result of the application's own probe or hook, which the agent calls from 127.0.0.6; after a redirect, only its status |
 | \`POST /drain\` | this machine | drains inbound connections, and keeps listening until SIGTERM; for the preStop hook of a native sidecar |

@@ -47,7 +47,7 @@ async function failureIn(problems: Readable): Promise<never> {
 
 type Forwarded = Awaited<ReturnType<PortForward['portForward']>>;
 
-/** Callers would blame the pod for the refusal of an overloaded API server. The request has not been sent yet. */
+/** Tries again if the API server is overloaded, because callers would blame the pod. That is safe: nothing has been sent to the pod yet. */
 async function repeatRefused(open: () => Promise<Forwarded>): Promise<Forwarded> {
   for (const delayMs of [100, 300, 600])
     try {

@@ -108,7 +108,7 @@ export class Handover {
     if (step.kind === 'stopped' && step.isWaiting === true) await this.#changes.leaveWaiting(pod);
   }
 
-  /** Time limits begin when the kubelet has done its part. */
+  /** Records the last time when the kubelet had not started a proxy yet. That proxy's time to get ready counts from then. */
   #recordDelays({ own, bridges }: HandoverFacts): void {
     const nowMs = this.#context.nowMs();
     if (!this.#hasReachedRestart && own.isPending === true) this.#began.set('earlier-restart', nowMs);

@@ -45,7 +45,7 @@ for (const [reason, expected] of [
   ['ContainerCreating', ['stopped', 360, true]],
   ['ImagePullBackOff', ['failed', 120, false]],
 ] as const)
-  test(`a move whose bridge stays in ${reason} has ${expected[0]} after ${expected[1]} s`, async () => {
+  test(`a move whose bridge stays in ${reason} ends as ${expected[0]} after ${expected[1]} s`, async () => {
     const pod = new SimulatedPod();
     const context = startingAt(pod, Number.POSITIVE_INFINITY, reason);
     const { kind } = await movePod(context, pod.move, () => {});
@@ -53,7 +53,7 @@ for (const [reason, expected] of [
     assert.equal(pod.metadata.annotations?.[startKey], undefined);
   });
 
-test('a call that has forbidden the start still shows that it runs', async () => {
+test('a call forbids the start by emptying the annotation, so that the mover does not take over', async () => {
   const [pod, values] = [new SimulatedPod(), new Set<string | undefined>()];
   const context = startingAt(pod, Number.POSITIVE_INFINITY, 'ErrImagePull');
   await movePod(context, pod.move, () => values.add(pod.metadata.annotations?.[startKey]));

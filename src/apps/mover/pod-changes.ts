@@ -134,7 +134,7 @@ export class PodChanges {
     await this.#claim.confirm(pod);
     await this.#patch(recoveringMetadata(metadata));
     for (const { name } of runningBridges(pod)) await endProxy(this.#pod, pod, name);
-    // Until here, a bridge that answers again can still be used, and then needs its metadata back.
+    // Not earlier: if a bridge answers again before it was ended, the move continues and has to adopt it.
     this.#mayAdopt = false;
     await this.#release(pod, metadata);
   }
@@ -154,7 +154,7 @@ export class PodChanges {
     await this.#patch(forbiddingMetadata(pod, 'ends'));
   }
 
-  /** For metadata without the record. */
+  /** Unlike `Claim.patch`, this does not claim the pod. */
   async #patch(metadata: object): Promise<void> {
     await this.#pod.patch({ metadata: this.#claim.guard(metadata) });
   }

@@ -24,8 +24,8 @@ export function findJoiningDefect(proxies: Proxies, joining: Joining): Promise<s
 }
 
 /**
- * The comparison skips what the old proxy does not answer, so that a proxy that hangs can be replaced. That can hide a defect, so the comparison is
- * repeated if the old proxy may only be busy. It can also show one that both have. That counts, because a defect loses requests while it waits.
+ * The comparison skips what the old proxy does not answer, so that a proxy that hangs can be replaced. A skipped answer can hide a defect.
+ * So the comparison is repeated if the old proxy may only be busy. A defect that was found counts at once, because waiting would lose requests.
  */
 async function compare({ old, fresh }: Proxies, { waitedMs, wasOldAlive }: Joining) {
   const mayBeBusy = wasOldAlive();

@@ -45,7 +45,7 @@ export type Converted =
 
 export interface StreamPair {
   readonly feed: (input: StreamInput) => void;
-  /** Until then, only the agent uses the stream to the control plane. */
+  /** Adds Envoy's stream. Until this call, only the agent uses the stream to the control plane. */
   readonly attach: (envoy: EnvoyStream) => void;
   readonly end: () => void;
   /** The status of the stream to the control plane; cancelled if Envoy disconnected. */

@@ -28,7 +28,7 @@ export function awaitStart(own: ProxyFacts, { problem }: ProxyFacts, clock: Cloc
   return isWithin('forbid-start', policy.startMs, clock) ? waitingLong : undefined;
 }
 
-/** Set if the pod has to keep its record although the move has failed. */
+/** Stops a failed move whose bridge can still start, so that the pod keeps its record. Otherwise undefined. */
 export function stopIfWaiting(bridges: readonly ProxyFacts[]): Step | undefined {
   return bridges.some(({ isWaiting, problem }) => isWaiting === true && problem === undefined)
     ? stillWaiting

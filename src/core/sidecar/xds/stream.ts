@@ -42,7 +42,7 @@ export type StreamInput =
   | { readonly kind: 'conversion-failed'; readonly response: Response; readonly problem: string }
   | { readonly kind: 'health'; readonly health: Health };
 
-/** A first request needs a type, and that of health does not count. This one is small, and Envoy does not subscribe to it. */
+/** The type of the agent's first request. istiod ignores a health report there. This type is small, and Envoy does not subscribe to it. */
 export const openingType = proxyConfigType;
 
 export const initialStream: StreamState = { at: 'opening', extensionsVersion: '' };
