@@ -11,13 +11,22 @@ import { SimulatedPod } from './testing/simulated-pod.ts';
 
 const ownAdminPort = 15000;
 
+/** Pulls that fail at once. A kubelet reports each failure for about ten seconds, and doubles its back-off. */
+function failingPulls(nowMs: number): string {
+  const hasJustFailed = [10, 40, 95, 190, 365].some(
+    (seconds) => nowMs >= 1000 * seconds && nowMs < 1000 * (seconds + 10),
+  );
+  return hasJustFailed ? 'ErrImagePull' : 'ImagePullBackOff';
+}
+
 /** The bridge starts at `atMs`, whatever the pod's annotations say by then. */
-function startingAt(pod: SimulatedPod, atMs: number, reason: string): MoveContext {
+function startingAt(pod: SimulatedPod, atMs: number, reasonAt: string | ((nowMs: number) => string)): MoveContext {
   const context = pod.context();
   const send = async (request: ClusterRequest) => {
     const response = await context.cluster.send(request);
     const { status, ...rest } = response.body as Pod;
     if (status === undefined || context.nowMs() >= atMs) return response;
+    const reason = typeof reasonAt === 'string' ? reasonAt : reasonAt(context.nowMs());
     const waiting = status.ephemeralContainerStatuses?.map(({ name }) => ({ name, state: { waiting: { reason } } }));
     return { ...response, body: { ...rest, status: { ...status, ephemeralContainerStatuses: waiting } } };
   };
@@ -27,6 +36,7 @@ function startingAt(pod: SimulatedPod, atMs: number, reason: string): MoveContex
 for (const [what, atMs, reason] of [
   ['a pull of four minutes', 240_000, 'ContainerCreating'],
   ['a repeated pull that ends after the first minute', 100_000, 'ImagePullBackOff'],
+  ['a repeated pull of four minutes', 280_000, 'ImagePullBackOff'],
 ] as const) {
   test(`a pod moves after ${what}`, async () => {
     const pod = new SimulatedPod();
@@ -41,11 +51,13 @@ for (const [what, atMs, reason] of [
   });
 }
 
-for (const [reason, expected] of [
-  ['ContainerCreating', ['stopped', 360, true]],
-  ['ImagePullBackOff', ['failed', 120, false]],
+for (const [what, reason, expected] of [
+  ['first pull hangs', 'ContainerCreating', ['stopped', 360, true]],
+  ['repeated pull hangs', 'ImagePullBackOff', ['stopped', 360, true]],
+  ['pulls keep failing', failingPulls, ['failed', 120, false]],
+  ['image name is invalid', 'InvalidImageName', ['failed', 120, false]],
 ] as const)
-  test(`a move whose bridge stays in ${reason} ends as ${expected[0]} after ${expected[1]} s`, async () => {
+  test(`a move whose ${what} ends as ${expected[0]} after ${expected[1]} s`, async () => {
     const pod = new SimulatedPod();
     const context = startingAt(pod, Number.POSITIVE_INFINITY, reason);
     const { kind } = await movePod(context, pod.move, () => {});
@@ -60,14 +72,29 @@ test('a call forbids the start by emptying the annotation, so that the mover doe
   assert.deepEqual([...values], [undefined, '}', '']);
 });
 
-test('the way back waits for a bridge that has not started, and ends it', async () => {
-  const pod = new SimulatedPod();
-  const context = startingAt(pod, 800_000, 'ContainerCreating');
+function moveBack(pod: SimulatedPod, context: MoveContext) {
   const destination = { revision: 'old', image: 'proxyv2:old', address: 'istiod-old:15012' };
-  const back = () => movePod(context, { ...pod.move, destination, injected: injectedPod('old') }, () => {});
+  return movePod(context, { ...pod.move, destination, injected: injectedPod('old') }, () => {});
+}
+
+for (const reason of ['ContainerCreating', 'ImagePullBackOff'])
+  test(`the way back waits for a bridge in ${reason}, and ends it`, async () => {
+    const pod = new SimulatedPod();
+    const context = startingAt(pod, 800_000, reason);
+    const back = async () => [(await moveBack(pod, context)).kind, hasUnfinishedCall(pod)];
+    await movePod(context, pod.move, () => {});
+    assert.deepEqual(await back(), ['stopped', true]);
+    assert.deepEqual([...(await back()), pod.open], ['done', false, [ownAdminPort]]);
+  });
+
+test('the way back ends as soon as the kubelet reports that the repeated pull has failed', async () => {
+  const pod = new SimulatedPod();
+  const context = startingAt(pod, Number.POSITIVE_INFINITY, (ms) =>
+    ms < 400_000 ? 'ImagePullBackOff' : 'ErrImagePull',
+  );
   await movePod(context, pod.move, () => {});
-  assert.deepEqual([(await back()).kind, hasUnfinishedCall(pod)], ['stopped', true]);
-  assert.deepEqual([(await back()).kind, hasUnfinishedCall(pod), pod.open], ['done', false, [ownAdminPort]]);
+  const { kind } = await moveBack(pod, context);
+  assert.deepEqual([kind, context.nowMs(), hasUnfinishedCall(pod)], ['done', 400_000, false]);
 });
 
 /** The ports of the bridge cannot be reached until `untilMs`. */

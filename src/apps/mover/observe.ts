@@ -43,6 +43,7 @@ export class Observer {
   /** Since when proxies are ready, by the ID of their container. */
   readonly #readySince = new Map<string, number>();
   readonly #traffic: TrafficWatch;
+  #failedPulls = { report: '', sinceMs: 0 };
 
   constructor(ports: PodPorts, destination: Destination, nowMs: () => number) {
     this.#ports = ports;
@@ -67,7 +68,14 @@ export class Observer {
     const isMixed = isMixedProxy(pod, this.#destination, this.#answers.get(ownStatus?.containerID ?? '')?.controlPlane);
     const isPending = isRestartPending(pod);
     const state = { isReady, readyMs, isNew, isMixed, isPending, isClosing: isDrained(pod) && !isPending };
-    return { own: { ...own, ...image, ...state }, bridges };
+    return { own: { ...own, ...image, ...state }, bridges, failedPullMs: this.#failedPullMs(pod) };
+  }
+
+  #failedPullMs(pod: Pod): number | undefined {
+    const reasons = bridgesOf(pod).map(({ name }) => bridgeStatusOf(pod, name)?.state?.waiting?.reason ?? '');
+    const report = reasons.filter((reason) => pullReasons.has(reason)).join();
+    if (report !== this.#failedPulls.report) this.#failedPulls = { report, sinceMs: this.#nowMs() };
+    return report === '' ? undefined : this.#nowMs() - this.#failedPulls.sinceMs;
   }
 
   /** Counts from the last time when it was not ready. */
@@ -125,6 +133,8 @@ interface Answer extends EnvoyFacts {
 
 /** Reasons of the kubelet for a container that starts normally. */
 const usualReasons: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitializing']);
+/** Reasons for a pull that the kubelet will repeat. */
+const pullReasons: ReadonlySet<string> = new Set(['ErrImagePull', 'ImagePullBackOff', 'RegistryUnavailable']);
 
 function problemOf(status: ContainerStatus | undefined): string | undefined {
   const { reason, message } = status?.state?.waiting ?? {};

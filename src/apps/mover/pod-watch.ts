@@ -34,7 +34,7 @@ export class PodWatch {
   }
 
   async observe(pod: Pod, call: Call): Promise<HandoverFacts> {
-    const { own: observed, bridges: all } = await this.#observer.observe(pod);
+    const { own: observed, bridges: all, failedPullMs } = await this.#observer.observe(pod);
     // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
     const effective = all.filter(({ name, problem }) => problem === undefined || name === call.started);
     const { own, bridges: answering } = await this.#agents.check(pod, { own: observed, bridges: effective });
@@ -47,7 +47,7 @@ export class PodWatch {
       readiness: this.#readiness.observe(pod, own),
     };
     this.#failed ??= passingFailure(seen);
-    return { ...seen, failure: this.#failed ?? unexpectedEnd(pod, call) };
+    return { ...seen, failedPullMs, failure: this.#failed ?? unexpectedEnd(pod, call) };
   }
 
   /** A bridge can keep the pod ready only if its agent works. */

@@ -1,6 +1,6 @@
 // The steps while the kubelet has not started a bridge. After a pull, it starts the bridge with the annotations that the pod had before the
 // pull. So a bridge can start although it no longer may, and a move that has ended by then would leave it serving unchecked.
-import type { ProxyFacts } from './facts.ts';
+import type { HandoverFacts, ProxyFacts } from './facts.ts';
 import { retireAll } from './retire.ts';
 import { type Clock, isWithin, type Step } from './step.ts';
 
@@ -13,8 +13,21 @@ const stillWaiting: Step = {
   isWaiting: true,
 };
 
+/** The time in which the kubelet sees a changed annotation, and the move sees a changed status. */
+const lagMs = 5000;
+
+/**
+ * The status does not show whether the kubelet repeats a failed pull at this moment. But it alternates between ErrImagePull and
+ * ImagePullBackOff, and never changes during a pull. So a change after `forbid-start` proves that all earlier pulls have ended.
+ */
+function mayRepeatPull({ failedPullMs }: HandoverFacts, clock: Clock): boolean {
+  if (failedPullMs === undefined) return false;
+  return !clock.began.has('forbid-start') || isWithin('forbid-start', failedPullMs + lagMs, clock);
+}
+
 /** For a bridge that the move needs. Undefined if the move has to give up. */
-export function awaitStart(own: ProxyFacts, { problem }: ProxyFacts, clock: Clock): Step | undefined {
+export function awaitStart(facts: HandoverFacts, { problem }: ProxyFacts, clock: Clock): Step | undefined {
+  const { own } = facts;
   const { began, policy } = clock;
   // The kubelet starts no container while it waits for the preStop hook of the pod's own proxy.
   const blockedMs = began.has('earlier-restart') ? policy.graceMs : 0;
@@ -24,22 +37,24 @@ export function awaitStart(own: ProxyFacts, { problem }: ProxyFacts, clock: Cloc
   if (problem === undefined && own.isOpen && hasTime(policy.pullMs)) return waitingLong;
   if (!own.isOpen || !own.isReady) return undefined;
   if (!began.has('forbid-start')) return { kind: 'forbid-start' };
-  // The status does not show whether the kubelet repeats a failed pull at this moment.
-  return isWithin('forbid-start', policy.startMs, clock) ? waitingLong : undefined;
+  const limitMs = problem !== undefined && mayRepeatPull(facts, clock) ? policy.pullMs : policy.startMs;
+  return isWithin('forbid-start', limitMs, clock) ? waitingLong : undefined;
 }
 
 /** Stops a failed move whose bridge can still start, so that the pod keeps its record. Otherwise undefined. */
-export function stopIfWaiting(bridges: readonly ProxyFacts[]): Step | undefined {
-  return bridges.some(({ isWaiting, problem }) => isWaiting === true && problem === undefined)
-    ? stillWaiting
-    : undefined;
+export function stopIfWaiting(facts: HandoverFacts, clock: Clock): Step | undefined {
+  const mayStart = ({ isWaiting, problem }: ProxyFacts): boolean =>
+    isWaiting === true && (problem === undefined || mayRepeatPull(facts, clock));
+  return facts.bridges.some(mayStart) ? stillWaiting : undefined;
 }
 
 /** Ends the bridges that a move does not need. One that has not started has no port for that yet. */
-export function retireUnneeded(bridges: readonly ProxyFacts[], clock: Clock): Step | undefined {
-  const { started = [], late } = Object.groupBy(bridges, ({ isWaiting }) => (isWaiting === true ? 'late' : 'started'));
+export function retireUnneeded(facts: HandoverFacts, clock: Clock): Step | undefined {
+  const started = facts.bridges.filter(({ isWaiting }) => isWaiting !== true);
   const step = retireAll(started, clock);
-  if (step !== undefined || late === undefined) return step;
+  // The kubelet restarts no container of the pod during a pull, so a restart proves the same.
+  const mayPull = !clock.began.has('restart') && mayRepeatPull(facts, clock);
+  if (step !== undefined || (started.length === facts.bridges.length && !mayPull)) return step;
   if (!clock.began.has('forbid-start')) return { kind: 'forbid-start' };
   return isWithin('forbid-start', clock.policy.pullMs, clock) ? waitingLong : stillWaiting;
 }

@@ -54,6 +54,8 @@ export interface HandoverFacts {
   readonly failure?: string | undefined;
   /** Set while the pod's own proxy is ready and the pod is not. `missing`: the move still waits for it. `lost`: the time is over. */
   readonly readiness?: 'missing' | 'lost' | undefined;
+  /** Set while the pull of any bridge has failed: how long the kubelet has reported the same about those pulls. */
+  readonly failedPullMs?: number | undefined;
 }
 
 /** A failure that is visible only until the handover has closed the bridge. The caller has to remember it. */

@@ -21,7 +21,7 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   const isRetiring = areRetiring(bridges, clock);
   if (own.isNew && own.isOpen && (own.isReady || isRetiring)) {
     const waiting = isRetiring ? undefined : awaitSettling(facts, clock);
-    const retiring = waiting ?? retireUnneeded(bridges, clock);
+    const retiring = waiting ?? retireUnneeded(facts, clock);
     return retiring ?? awaitPod(facts, clock) ?? awaitSecondTrial(clock) ?? { kind: 'done' };
   }
   const bridge = bridges.find(({ isNew, isOpen }) => isNew && isOpen);
@@ -77,7 +77,7 @@ const notReady =
 /** It does not wait for a bridge that has rejected its configuration: that loses connections. */
 function awaitBridge(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step {
   const failed = (): Step => giveUp({ ...facts, failure: facts.failure ?? bridge.problem ?? notReady }, clock);
-  if (bridge.isWaiting === true) return awaitStart(facts.own, bridge, clock) ?? failed();
+  if (bridge.isWaiting === true) return awaitStart(facts, bridge, clock) ?? failed();
   const since = clock.began.has('bridge-waits') ? 'bridge-waits' : 'start-bridge';
   const hasTime = bridge.hasRejected !== true && isWithin(since, clock.policy.startMs, clock);
   return hasTime ? { kind: 'wait', until: 'the new proxy is ready' } : failed();
@@ -184,8 +184,8 @@ function stillMixed(facts: HandoverFacts, hasTime: boolean, clock: Clock): Step 
 }
 
 function fail(facts: HandoverFacts, clock: Clock): Step {
-  const { bridges } = facts;
-  return endServing(bridges, clock) ?? stopIfWaiting(bridges) ?? { kind: 'failed', because: reasonOf(facts, clock) };
+  const step = endServing(facts.bridges, clock) ?? stopIfWaiting(facts, clock);
+  return step ?? { kind: 'failed', because: reasonOf(facts, clock) };
 }
 
 function reasonOf({ own, bridges, failure }: HandoverFacts, { began }: Clock): string {
