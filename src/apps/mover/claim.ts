@@ -27,7 +27,7 @@ export class Claim {
   async take(pod: Pod): Promise<boolean> {
     if (this.#isTaken || recordOf(pod) === undefined) return false;
     this.#resourceVersion = pod.metadata.resourceVersion;
-    await this.patch(claimedMetadata(pod, this.id));
+    await this.hold(claimedMetadata(pod, this.id));
     return true;
   }
 
@@ -47,15 +47,21 @@ export class Claim {
     return { ...metadata, resourceVersion: this.#resourceVersion };
   }
 
-  /** Like `guard`, for metadata without the ID. */
-  release(metadata: Metadata): object {
-    this.#released = metadata.annotations[recordKey];
-    return this.guard(metadata);
+  /** Writes metadata if the pod has not changed since `confirm`. */
+  async write(metadata: object): Promise<void> {
+    await this.#pod.patch({ metadata: this.guard(metadata) });
   }
 
-  /** Writes metadata with the ID. */
-  async patch(metadata: object): Promise<void> {
-    await this.#pod.patch({ metadata: this.guard(metadata) });
+  /** Writes a record with the ID. */
+  async hold(metadata: object): Promise<void> {
+    await this.write(metadata);
     this.#isTaken = true;
+  }
+
+  /** Writes a record without the ID, or removes the record. */
+  async release(pod: Pod, metadata: Metadata): Promise<void> {
+    await this.confirm(pod);
+    this.#released = metadata.annotations[recordKey];
+    await this.write(metadata);
   }
 }

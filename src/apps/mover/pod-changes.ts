@@ -65,7 +65,7 @@ export class PodChanges {
       case 'start-bridge':
         return await this.#startBridge(pod);
       case 'forbid-start':
-        return await this.#patch(forbiddingMetadata(pod, 'continues'));
+        return await this.#claim.write(forbiddingMetadata(pod, 'continues'));
       case 'restart':
         return await restartProxy(this.#pod, pod, {
           image: this.#move.destination.image,
@@ -87,7 +87,7 @@ export class PodChanges {
   async #retire(pod: Pod, kind: 'drain' | 'close', proxy: string): Promise<void> {
     // The old proxy is drained already, and the request could reach its successor.
     if (proxy === proxyName && isRestartPending(pod)) return;
-    if (proxy === proxyName) await this.#claim.patch(drainedMetadata(pod));
+    if (proxy === proxyName) await this.#claim.hold(drainedMetadata(pod));
     await retire(this.#pod, kind, adminPortOf(proxy));
   }
 
@@ -106,7 +106,7 @@ export class PodChanges {
     if (metadata === undefined) return false;
     await this.#claim.confirm(pod);
     this.#earlier ??= recordedMetadata(pod, this.#claim.id);
-    await this.#claim.patch(metadata);
+    await this.#claim.hold(metadata);
     this.#mayAdopt = false;
     return true;
   }
@@ -114,7 +114,7 @@ export class PodChanges {
   /** The metadata first: the agent of the bridge reads it, and a later call finds the record. */
   async #startBridge(pod: Pod): Promise<void> {
     this.#earlier ??= recordedMetadata(pod, this.#claim.id);
-    await this.#claim.patch(movedMetadata(pod, this.#move.destination, this.#claim.id, this.#move.isRescue));
+    await this.#claim.hold(movedMetadata(pod, this.#move.destination, this.#claim.id, this.#move.isRescue));
     const bridge = bridgeFor(pod, this.#move.injected);
     // The bridge may start although the request fails.
     this.#started = bridge.name;
@@ -132,18 +132,18 @@ export class PodChanges {
   async undo(pod: Pod): Promise<void> {
     const { metadata = presentMetadata(pod) } = this.#before ?? {};
     await this.#claim.confirm(pod);
-    await this.#patch(recoveringMetadata(metadata));
+    await this.#claim.write(recoveringMetadata(metadata));
     for (const { name } of runningBridges(pod)) await endProxy(this.#pod, pod, name);
     // Not earlier: if a bridge answers again before it was ended, the move continues and has to adopt it.
     this.#mayAdopt = false;
-    await this.#release(pod, metadata);
+    await this.#claim.release(pod, metadata);
   }
 
   /** A later call may finish the earlier move, and needs its control plane in the metadata. */
   async keepEarlier(pod: Pod): Promise<void> {
     this.#mayAdopt = false;
     await this.#claim.confirm(pod);
-    if (this.#earlier !== undefined) await this.#claim.patch(this.#earlier);
+    if (this.#earlier !== undefined) await this.#claim.hold(this.#earlier);
     const bridge = bridgeStatusOf(pod, this.#started ?? '');
     if (bridge?.state?.running !== undefined) await endProxy(this.#pod, pod, bridge.name);
   }
@@ -151,23 +151,13 @@ export class PodChanges {
   /** The record stays, so that another call watches the bridge. */
   async leaveWaiting(pod: Pod): Promise<void> {
     await this.#claim.confirm(pod);
-    await this.#patch(forbiddingMetadata(pod, 'ends'));
-  }
-
-  /** Unlike `Claim.patch`, this does not claim the pod. */
-  async #patch(metadata: object): Promise<void> {
-    await this.#pod.patch({ metadata: this.#claim.guard(metadata) });
+    await this.#claim.write(forbiddingMetadata(pod, 'ends'));
   }
 
   /** Returns whether the pod can go back. */
   async finish(pod: Pod): Promise<boolean> {
     const metadata = finishedMetadata(pod, this.#move.destination);
-    if (metadata !== undefined) await this.#release(pod, metadata);
+    if (metadata !== undefined) await this.#claim.release(pod, metadata);
     return recordOf(pod) !== undefined && !isOriginal(recordOf(pod), this.#move.destination);
-  }
-
-  async #release(pod: Pod, metadata: Metadata): Promise<void> {
-    await this.#claim.confirm(pod);
-    await this.#pod.patch({ metadata: this.#claim.release(metadata) });
   }
 }
