@@ -1,7 +1,7 @@
 // `npm run bench [NAME…]`: runs all benchmarks of this folder, or the named ones, and prints a Markdown table for each.
 // A benchmark is a module with `title` and `run(): Row[]` (or a promise). The exit status is 1 if a median misses its
 // goal.
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { parseArgs } from 'node:util';
 import type { Row } from './measure.ts';
@@ -21,6 +21,10 @@ const selected = positionals.length === 0 ? suites : positionals.map((name) => `
 const unknown = selected.filter((file) => !suites.includes(file));
 if (unknown.length > 0) {
   process.stderr.write(`unknown benchmark: ${unknown.join(', ')}; available: ${suites.join(', ')}\n`);
+  process.exit(2);
+}
+if (!existsSync(new URL('../dist/fairway.js', folder))) {
+  process.stderr.write('the benchmarks measure the built program; run `npm run build` first\n');
   process.exit(2);
 }
 process.stdout.write(`Node ${process.version}, ${cpus()[0]?.model ?? 'unknown processor'}, ${cpus().length} cores\n`);
