@@ -73,7 +73,7 @@ export class Handover {
     if (recordOf(pod)?.call === undefined) return undefined;
     // The last request of the earlier call may be on its way.
     await pause(this.#context);
-    await gate.restoreAll(this.#move.name);
+    await gate.restoreAll({ only: this.#move.name });
     return undefined;
   }
 

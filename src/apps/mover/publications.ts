@@ -18,6 +18,13 @@ import { patchAt } from './pod-client.ts';
 /** The time in which the control plane learns of a changed Service. */
 const settleMs = 1000;
 
+export interface RestoreOptions {
+  /** The name of a pod. Default: all pods. */
+  readonly only?: string;
+  /** Lists Services and pods instead of the usual connection. */
+  readonly reader?: Cluster;
+}
+
 export class Publications {
   readonly #cluster: Cluster;
   readonly #namespace: string;
@@ -106,12 +113,12 @@ export class Publications {
     return all.some((each) => each.metadata.name === service.metadata.name && isPublishing(each, pod));
   }
 
-  /** Restores Services that an interrupted call has left changed, for all pods or `only` one. Those of a moving pod wait for the end of its move. */
-  async restoreAll(only?: string): Promise<void> {
-    const all = await listAt(this.#cluster, this.#path('services'), leanService);
+  /** Restores Services that an interrupted call has left changed. Those of a moving pod wait for the end of its move. */
+  async restoreAll({ only, reader = this.#cluster }: RestoreOptions = {}): Promise<void> {
+    const all = await listAt(reader, this.#path('services'), leanService);
     const changed = all.filter((each) => isPublishing(each, only));
     if (changed.length === 0) return;
-    const pods = await listAt(this.#cluster, this.#path('pods'), leanPod);
+    const pods = await listAt(reader, this.#path('pods'), leanPod);
     for (const [name = '', services] of Map.groupBy(changed, publishedFor)) {
       const pod = pods.find(({ metadata }) => metadata.name === name);
       if (pod === undefined || !mayBeMoving(pod))

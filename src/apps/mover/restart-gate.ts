@@ -13,7 +13,7 @@ import {
 import { UsageError } from '../../core/std/errors.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { readAt } from './pod-client.ts';
-import { Publications } from './publications.ts';
+import { Publications, type RestoreOptions } from './publications.ts';
 import { readPermission } from './read-permission.ts';
 
 export type Permission =
@@ -160,8 +160,8 @@ export class RestartGate {
   }
 
   /** See `Publications.restoreAll`. */
-  async restoreAll(only?: string): Promise<void> {
-    await this.#published.restoreAll(only);
+  async restoreAll(options?: RestoreOptions): Promise<void> {
+    await this.#published.restoreAll(options);
   }
 
   /** The next call of `enter` finds the Services changed, unless something has changed them back. */

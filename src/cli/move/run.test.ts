@@ -50,6 +50,17 @@ test('a move repeats a request that the API server throttles', async (t) => {
   assert.match(stdout, /^total of 4 namespaces: 4 pods would move/m);
 });
 
+test('a move repeats its first list of Services if the API server throttles it', async (t) => {
+  let lists = 0;
+  const { cwd } = await serveCluster(t, ({ url = '' }, response) => {
+    if (url.includes('/a/services') && lists++ === 0) response.writeHead(429, { 'retry-after': '1' });
+    response.end(JSON.stringify({ items: [] }));
+  });
+  const { stderr } = await capture(['move', '--kubeconfig', 'kubeconfig', '--back', '-n', 'a'], { cwd });
+  assert.match(stderr, /^error: no pod with a proxy was found/m);
+  assert.equal(lists, 2);
+});
+
 test('--all-namespaces reports the error of a namespace, and continues', async (t) => {
   const { code, stdout, stderr } = await moveBack(t, /namespaces\/b\//, '-A', '--dry-run');
   assert.match(stderr, /^error: namespace b: .*HTTP 403: denied\n {2}hint: /m);

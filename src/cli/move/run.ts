@@ -47,9 +47,10 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
   try {
     writeProblems(remoteFindings(await configurationsOf(connection).catch(noneIfForbidden)), io);
     const readSelectors = revisionSelectors(connection, io.nowMs, { onUnread: unreadRootWarner(io) });
-    const shared = { proven: new ProvenProxies(), readSelectors, warnings: new RevisionWarnings(connection) };
+    const warnings = new RevisionWarnings(connection);
+    const shared = { cluster: withRetries(connection), proven: new ProvenProxies(), readSelectors, warnings };
     await moveNamespaces({ connection, workloads, flags, signal, onInterrupt, ...rules, ...shared }, io);
-    if (!signal.aborted) writeProblems(await shared.warnings.ofNewPods(), io);
+    if (!signal.aborted) writeProblems(await warnings.ofNewPods(), io);
   } finally {
     done();
     connection.close();
@@ -94,6 +95,8 @@ function finishAll(reports: readonly Report[], io: Io): void {
 
 interface Call extends Omit<Interruptions, 'done'>, CallRules {
   readonly connection: Connection;
+  /** The same connection, but it repeats throttled requests. */
+  readonly cluster: Connection;
   readonly namespace: string;
   readonly workloads: readonly string[];
   readonly flags: MoveFlags;
@@ -106,15 +109,14 @@ interface Call extends Omit<Interruptions, 'done'>, CallRules {
 
 /** Returns the number of pods that have begun. */
 async function moveNamespace(call: Call, io: Io): Promise<number> {
-  const { connection, namespace, workloads, flags, read } = call;
+  const { connection, cluster, namespace, workloads, flags, read } = call;
   const isBack = flags.back === true;
-  const cluster = withRetries(connection);
   const { revision: usual, hold } = (await readWanted({ ...io, cluster }, namespace, read?.rules)) ?? {};
   if (hold !== undefined) writeLine(io.stderr, `note: ${describeHold(hold)}`);
   else if (call.isGuessed && !isBack && flags.to === undefined) throw unknownRevision();
   const revision = flags.to ?? usual;
   const context = contextOf(call, io);
-  if (flags.dryRun !== true) await context.gate.restoreAll();
+  if (flags.dryRun !== true) await context.gate.restoreAll({ reader: cluster });
   const pods = await selectPods(connection, { ...flags, namespace, workloads, selector: flags.selector });
   const selecting = await call.readSelectors(namespace);
   const metrics = await readMetrics(cluster, namespace);
@@ -130,19 +132,14 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
 }
 
 async function prepare(pod: Pod, wanted: Omit<Wanted, 'podHttp'>, call: Call, io: Io): Promise<Candidate> {
-  const { connection, flags, read } = call;
+  const { cluster, flags, read } = call;
   const isAllBack = wanted.isBack && flags.allNamespaces === true && wanted.hold === undefined;
   // The revision that the pod leaves may be the reason why it is not ready.
   const isUrgent =
     !isPodReady(pod) && isLowerVersion(wanted.revision ?? '', proxyRevision(pod.metadata) ?? '', read?.fleet);
   const prepared =
     (isAllBack ? refuseUpgradeBack(pod, read?.fleet) : undefined) ??
-    (await preparePod(withRetries(connection), pod, {
-      ...wanted,
-      isUrgent,
-      podHttp: connection.podHttp,
-      nowMs: io.nowMs(),
-    }));
+    (await preparePod(cluster, pod, { ...wanted, isUrgent, podHttp: cluster.podHttp, nowMs: io.nowMs() }));
   if (flags.allowConfigLoss) return { pod, prepared: allowConfigLoss(prepared) };
   return { pod, prepared: refuseConfigLoss({ pod, prepared }, read?.fleet) };
 }
@@ -169,7 +166,7 @@ function contextOf({ connection, namespace, proven, flags }: Call, io: Io): Move
 }
 
 async function moveOrShow(candidates: readonly Candidate[], context: MoveContext, call: Call): Promise<void> {
-  const { connection, namespace, flags, report, signal, read } = call;
+  const { cluster, namespace, flags, report, signal, read } = call;
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? { pod, ...prepared } : []));
   const begun = moving.slice(0, flags.atMost);
   for (const { pod, prepared } of candidates) report.prepared(pod.metadata.name, prepared);
@@ -183,7 +180,7 @@ async function moveOrShow(candidates: readonly Candidate[], context: MoveContext
       onResult: (pod: string, result: PodResult) => report.result(pod, result),
     });
   } finally {
-    await new RestartGate(withRetries(connection), namespace, context.nowMs).restoreAll();
+    await new RestartGate(cluster, namespace, context.nowMs).restoreAll();
   }
   report.left(moving.length - begun.length);
 }
