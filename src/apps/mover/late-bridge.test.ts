@@ -5,8 +5,9 @@ import { hasUnfinishedCall, type Pod, startKey } from '../../core/sidecar/handov
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
-import type { MoveContext } from './move-context.ts';
+import type { MoveContext, PodMove } from './move-context.ts';
 import { movePod } from './move-pod.ts';
+import { movePods } from './move-pods.ts';
 import { SimulatedPod } from './testing/simulated-pod.ts';
 
 const ownAdminPort = 15000;
@@ -17,6 +18,10 @@ function failingPulls(nowMs: number): string {
     (seconds) => nowMs >= 1000 * seconds && nowMs < 1000 * (seconds + 10),
   );
   return hasJustFailed ? 'ErrImagePull' : 'ImagePullBackOff';
+}
+
+function changingAt(atMs: number): (nowMs: number) => string {
+  return (nowMs) => (nowMs < atMs ? 'ImagePullBackOff' : 'ErrImagePull');
 }
 
 /** The bridge starts at `atMs`, whatever the pod's annotations say by then. */
@@ -54,6 +59,7 @@ for (const [what, atMs, reason] of [
 for (const [what, reason, expected] of [
   ['first pull hangs', 'ContainerCreating', ['stopped', 360, true]],
   ['repeated pull hangs', 'ImagePullBackOff', ['stopped', 360, true]],
+  ['status changes before the kubelet can know that no bridge may start', changingAt(63_000), ['stopped', 360, true]],
   ['pulls keep failing', failingPulls, ['failed', 120, false]],
   ['image name is invalid', 'InvalidImageName', ['failed', 120, false]],
 ] as const)
@@ -72,16 +78,16 @@ test('a call forbids the start by emptying the annotation, so that the mover doe
   assert.deepEqual([...values], [undefined, '}', '']);
 });
 
-function moveBack(pod: SimulatedPod, context: MoveContext) {
+function wayBack(pod: SimulatedPod): PodMove {
   const destination = { revision: 'old', image: 'proxyv2:old', address: 'istiod-old:15012' };
-  return movePod(context, { ...pod.move, destination, injected: injectedPod('old') }, () => {});
+  return { ...pod.move, destination, injected: injectedPod('old'), isRescue: true };
 }
 
 for (const reason of ['ContainerCreating', 'ImagePullBackOff'])
   test(`the way back waits for a bridge in ${reason}, and ends it`, async () => {
     const pod = new SimulatedPod();
     const context = startingAt(pod, 800_000, reason);
-    const back = async () => [(await moveBack(pod, context)).kind, hasUnfinishedCall(pod)];
+    const back = async () => [(await movePod(context, wayBack(pod), () => {})).kind, hasUnfinishedCall(pod)];
     await movePod(context, pod.move, () => {});
     assert.deepEqual(await back(), ['stopped', true]);
     assert.deepEqual([...(await back()), pod.open], ['done', false, [ownAdminPort]]);
@@ -89,12 +95,23 @@ for (const reason of ['ContainerCreating', 'ImagePullBackOff'])
 
 test('the way back ends as soon as the kubelet reports that the repeated pull has failed', async () => {
   const pod = new SimulatedPod();
-  const context = startingAt(pod, Number.POSITIVE_INFINITY, (ms) =>
-    ms < 400_000 ? 'ImagePullBackOff' : 'ErrImagePull',
-  );
+  const context = startingAt(pod, Number.POSITIVE_INFINITY, changingAt(400_000));
   await movePod(context, pod.move, () => {});
-  const { kind } = await moveBack(pod, context);
+  const { kind } = await movePod(context, wayBack(pod), () => {});
   assert.deepEqual([kind, context.nowMs(), hasUnfinishedCall(pod)], ['done', 400_000, false]);
+});
+
+test('a pod that waits for a pull on its way back does not stop the others of its workload', async () => {
+  const pod = new SimulatedPod();
+  const context = startingAt(pod, Number.POSITIVE_INFINITY, 'ImagePullBackOff');
+  await movePod(context, pod.move, () => {});
+  const [kinds, twice] = [
+    [] as string[],
+    Array.from({ length: 2 }, () => ({ pod: injectedPod('old'), move: wayBack(pod) })),
+  ];
+  const options = { parallel: 1, signal: new AbortController().signal, onStep: () => {} };
+  await movePods(context, twice, { ...options, onResult: (_, { kind }) => kinds.push(kind) });
+  assert.deepEqual(kinds, ['stopped', 'stopped']);
 });
 
 /** The ports of the bridge cannot be reached until `untilMs`. */

@@ -78,7 +78,8 @@ async function moveInTurn(
   if (isTrial) trials.add(owner);
   const result = await moveOne(context, { pod, move }, options).catch((error: unknown) => stoppedBy(error, bugs));
   if (isTrial) trials.delete(owner);
-  if (result.kind === 'failed' || result.kind === 'stopped') stops.set(owner, `${move.name} failed`);
+  if (result.kind === 'failed' || (result.kind === 'stopped' && result.hasArrived !== true))
+    stops.set(owner, `${move.name} failed`);
   if (result.kind === 'taken-over') stops.set(anyOwner, `another call has taken over ${move.name}`);
   return result;
 }

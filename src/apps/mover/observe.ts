@@ -134,7 +134,12 @@ interface Answer extends EnvoyFacts {
 /** Reasons of the kubelet for a container that starts normally. */
 const usualReasons: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitializing']);
 /** Reasons for a pull that the kubelet will repeat. */
-const pullReasons: ReadonlySet<string> = new Set(['ErrImagePull', 'ImagePullBackOff', 'RegistryUnavailable']);
+const pullReasons: ReadonlySet<string> = new Set([
+  'ErrImagePull',
+  'ImagePullBackOff',
+  'RegistryUnavailable',
+  'SignatureValidationFailed',
+]);
 
 function problemOf(status: ContainerStatus | undefined): string | undefined {
   const { reason, message } = status?.state?.waiting ?? {};

@@ -110,6 +110,13 @@ test('a move whose image is still being pulled counts as failed, so that few pod
   assert.match(JSON.stringify(await move({ reason: 'upgrade', to: 'third' })), /"failed".*pulling images/);
 });
 
+test('a rollback that only waits for a pull has not failed, so that the other pods go back', async () => {
+  const { move } = await stoppedUpgrade('upgrade', { missingImage: 'proxyv2:third', pullReason: 'ImagePullBackOff' });
+  await move({ reason: 'interrupted', to: 'old', isRecalled: true });
+  assert.match(JSON.stringify(await move({ reason: 'upgrade', to: 'third' })), /"failed".*report: ImagePullBackOff/);
+  assert.equal((await move({ reason: 'bridged', to: 'old' })).kind, 'later');
+});
+
 test('a hold leaves a pod that `fairway move` has finished meanwhile', async () => {
   const { move } = await stoppedUpgrade();
   await move({ reason: 'interrupted', to: 'old', isRecalled: true });

@@ -6,12 +6,12 @@ import { type Clock, isWithin, type Step } from './step.ts';
 
 const waiting = { kind: 'wait', until: 'the node has the new image' } as const;
 const waitingLong: Step = { ...waiting, isLong: true };
-const stillWaiting: Step = {
+const stillWaiting = {
   kind: 'stopped',
   because:
     'the kubelet has not started the new proxy, and may still be pulling images. That proxy would serve unchecked, so repeat the move, take it back, or replace the pod',
   isWaiting: true,
-};
+} as const;
 
 /** The time in which the kubelet sees a changed annotation, and the move sees a changed status. */
 const lagMs = 5000;
@@ -19,10 +19,12 @@ const lagMs = 5000;
 /**
  * The status does not show whether the kubelet repeats a failed pull at this moment. But it alternates between ErrImagePull and
  * ImagePullBackOff, and never changes during a pull. So a change after `forbid-start` proves that all earlier pulls have ended.
+ * So does a restart of the pod's own proxy.
  */
 function mayRepeatPull({ failedPullMs }: HandoverFacts, clock: Clock): boolean {
-  if (failedPullMs === undefined) return false;
-  return !clock.began.has('forbid-start') || isWithin('forbid-start', failedPullMs + lagMs, clock);
+  const { began } = clock;
+  if (failedPullMs === undefined || began.has('restart') || began.has('recover')) return false;
+  return !began.has('forbid-start') || isWithin('forbid-start', failedPullMs + lagMs, clock);
 }
 
 /** For a bridge that the move needs. Undefined if the move has to give up. */
@@ -45,16 +47,16 @@ export function awaitStart(facts: HandoverFacts, { problem }: ProxyFacts, clock:
 export function stopIfWaiting(facts: HandoverFacts, clock: Clock): Step | undefined {
   const mayStart = ({ isWaiting, problem }: ProxyFacts): boolean =>
     isWaiting === true && (problem === undefined || mayRepeatPull(facts, clock));
-  return facts.bridges.some(mayStart) ? stillWaiting : undefined;
+  const late = facts.bridges.find(mayStart);
+  if (late?.problem === undefined) return late && stillWaiting;
+  return { ...stillWaiting, because: `${stillWaiting.because}. The kubelet's last report: ${late.problem}` };
 }
 
 /** Ends the bridges that a move does not need. One that has not started has no port for that yet. */
 export function retireUnneeded(facts: HandoverFacts, clock: Clock): Step | undefined {
   const started = facts.bridges.filter(({ isWaiting }) => isWaiting !== true);
   const step = retireAll(started, clock);
-  // The kubelet restarts no container of the pod during a pull, so a restart proves the same.
-  const mayPull = !clock.began.has('restart') && mayRepeatPull(facts, clock);
-  if (step !== undefined || (started.length === facts.bridges.length && !mayPull)) return step;
+  if (step !== undefined || (started.length === facts.bridges.length && !mayRepeatPull(facts, clock))) return step;
   if (!clock.began.has('forbid-start')) return { kind: 'forbid-start' };
-  return isWithin('forbid-start', clock.policy.pullMs, clock) ? waitingLong : stillWaiting;
+  return isWithin('forbid-start', clock.policy.pullMs, clock) ? waitingLong : { ...stillWaiting, hasArrived: true };
 }

@@ -268,6 +268,14 @@ test('a pod keeps its record if its own proxy has recovered and its bridge can s
   assert.partialDeepStrictEqual(step, { kind: 'stopped', isWaiting: true });
 });
 
+test('a move fails with the error of its pull if the pod has restarted its own proxy since', () => {
+  const { own } = podWithOldProxy();
+  const bridge = { ...own, name: 'fairway-proxy-1', isNew: true, isReady: false, isWaiting: true };
+  const facts = { own, bridges: [{ ...bridge, problem: 'ErrImagePull' }], failedPullMs: 60_000 };
+  const step = nextStep(facts, { began: new Map([['recover', 0]]), policy: usualPolicy, nowMs: 5000 });
+  assert.deepEqual(step, { kind: 'failed', because: 'ErrImagePull' });
+});
+
 test('a bridge has more time to start if an earlier call has ordered a restart, whose hook blocks the kubelet', () => {
   const { own } = podWithOldProxy();
   const facts = { own, bridges: [{ ...own, name: 'fairway-proxy-2', isNew: true, isReady: false, isWaiting: true }] };

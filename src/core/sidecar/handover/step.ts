@@ -10,7 +10,7 @@ export type Step =
   /** It restarts with the image and the control plane that it had before. `recover-again` is the second attempt. */
   | { readonly kind: 'recover' | 'recover-again' }
   | { readonly kind: 'drain' | 'close' | 'end'; readonly proxy: string }
-  /** `isLong`: that can take many minutes, so the rollback of other pods does not wait for it. */
+  /** `isLong`: that can take many minutes, so the mover's rollback of other pods does not wait for it. */
   | { readonly kind: 'wait'; readonly until: string; readonly isLong?: true }
   /** The pod has one proxy, and it is new. */
   | { readonly kind: 'done' }
@@ -21,6 +21,7 @@ export type Step =
   /**
    * The pod or its own proxy does not get ready, so other pods must not follow. `isFinal`: repeating the move would not help.
    * `keepsEarlier`: the bridge of an earlier move serves the pod. `isWaiting`: the kubelet can still start a bridge.
+   * `hasArrived`: only that bridge is left, and the pod has its destination's proxy. Other pods may then follow.
    */
   | {
       readonly kind: 'stopped';
@@ -28,6 +29,7 @@ export type Step =
       readonly isFinal?: true;
       readonly keepsEarlier?: true;
       readonly isWaiting?: true;
+      readonly hasArrived?: true;
     };
 
 /**
