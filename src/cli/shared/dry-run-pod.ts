@@ -1,16 +1,7 @@
 // Creates pods by server-side dry run, to see which revision and sidecar they get, and whether a namespace accepts them.
 import { localConfigKey } from '../../core/rollout/mutate/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
-import {
-  asObject,
-  isObject,
-  type JsonObject,
-  objectAt,
-  objectsAt,
-  parseObject,
-  textAt,
-  textsAt,
-} from '../../core/std/json.ts';
+import { asObject, isObject, type JsonObject, objectAt, objectsAt, parseObject, textsAt } from '../../core/std/json.ts';
 import {
   injectionStatusKey,
   injectKey,
@@ -23,7 +14,7 @@ import {
 import type { ApiServer, ClusterResponse } from '../../ports/cluster.ts';
 import { injectedResources } from './injected-resources.ts';
 import { notAnApiServer } from './list-objects.ts';
-import { sendRequest } from './send-request.ts';
+import { pathOf, postPod, reasonOf } from './post-dry-run.ts';
 
 /** Krispr skips a pod with these annotations, so its label reaches the injectors. */
 export const pastKrispr: Labels = { [localConfigKey]: 'true' };
@@ -134,7 +125,7 @@ export async function dryRunTemplate(
     ...claims.map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } })),
   ];
   const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...objectAt(template, 'spec'), volumes } };
-  const { status, body } = await sendRequest(cluster, { method: 'POST', path: pathOf(namespace), body: pod });
+  const { status, body } = await postPod(cluster, namespace, pod);
   return status === 201 ? textsAt(objectAt(asObject(body), 'metadata'), 'annotations') : reasonOf({ status, body });
 }
 
@@ -171,11 +162,7 @@ function create(
   // An injector with the policy `disabled` needs this annotation. Unlike the label, it does not decide which injector is called.
   const metadata = { generateName: 'fairway-doctor-', labels, annotations: { [injectKey]: 'true', ...annotations } };
   const body = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...spec, ...more } };
-  return sendRequest(cluster, { method: 'POST', path: pathOf(namespace), body });
-}
-
-function pathOf(namespace: string): string {
-  return `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
+  return postPod(cluster, namespace, body);
 }
 
 function labelsOf(pod: unknown, path: string) {
@@ -188,8 +175,4 @@ function labelsOf(pod: unknown, path: string) {
     injected: proxyRevision({ labels, annotations }),
     ...(isClassic && { isClassic }),
   };
-}
-
-function reasonOf({ status, body }: ClusterResponse): string {
-  return textAt(asObject(body), 'message') ?? `HTTP ${status}`;
 }

@@ -81,14 +81,14 @@ test('without running pods, a sidecar is also tried with a profile for the whole
   assert.match((await problemsWith(reject, 'no pod')).join(), /^error: .* sidecar of b-2/);
 });
 
-for (const [message, severity] of [
-  ['failed calling webhook "rev.object.sidecar-injector.istio.io": connection refused', 'error'],
-  ['Pod "fairway-doctor-x" is invalid: spec.containers[1].resources.requests: Invalid value: "2Gi"', 'error'],
-  [privileged, 'warning'],
+for (const [status, message, severity] of [
+  [500, 'failed calling webhook "rev.object.sidecar-injector.istio.io": connection refused', 'error'],
+  [422, 'Pod "fairway-doctor-x" is invalid: spec.containers[1].resources.requests: Invalid value: "2Gi"', 'error'],
+  [403, privileged, 'warning'],
 ] as const)
   test(`a revision whose pods are rejected in other namespaces too is reported as ${severity}: ${message}`, async () => {
     const send: ApiServer['send'] = ({ method }) =>
-      Promise.resolve(method === 'GET' ? { status: 200, body: { items: [] } } : { status: 500, body: { message } });
+      Promise.resolve(method === 'GET' ? { status: 200, body: { items: [] } } : { status, body: { message } });
     const found = await readSidecarRejections(
       { send },
       [{ namespace: 'shop', from: 'a-1', to: 'b-2' }],

@@ -11,7 +11,7 @@ import { inBatches } from '../in-batches.ts';
 import { list, noneIfForbidden } from '../list-objects.ts';
 import { enforcesPodSecurity, podSecurityLevel } from '../pod-security.ts';
 import { readGrowth } from './sidecar-growth.ts';
-import { isInjectorFailure, missingRight, type RevisionChange, type Trials } from './trials.ts';
+import { isInjectorFailure, missingRight, passingFailure, type RevisionChange, type Trials } from './trials.ts';
 
 export interface SidecarRejections {
   /** The namespaces that accept their present sidecar but not the next one, or whose next injector works for no pod. */
@@ -21,8 +21,6 @@ export interface SidecarRejections {
 }
 
 const code = 'sidecar-rejected';
-/** These say nothing about the sidecar: a server is busy or down, or a quota has no room for one more pod. */
-const passingFailure = /failed calling webhook|exceeded quota|timeout|timed out|too many requests|^HTTP \d/i;
 
 export async function readSidecarRejections(
   cluster: ApiServer,

@@ -53,6 +53,23 @@ for (const [rejecting, workloads] of [
     assert.deepEqual((await readTemplateRejections({ send }, [user], newTrials({ send }, []))).workloads, workloads);
   });
 
+for (const [what, failing, expected] of [
+  ['in one namespace', /spare.*b-2.*spire/, 'error'],
+  ['in all namespaces', /b-2.*spire/, 'warning'],
+  ['for the present revision', /a-1.*spire/, 'warning'],
+] as const)
+  test(`a rejected template is not taken for accepted if the API server fails ${what}`, async () => {
+    const send: ApiServer['send'] = async ({ path, body }) => {
+      const text = path + JSON.stringify(body);
+      if (failing.test(text)) return { status: 500, body: { message: 'etcdserver: leader changed' } };
+      if (/b-2.*spire/.test(text)) return { status: 400, body: { message: 'webhook denied the request: no .timeout' } };
+      return { status: 201, body: injected(text.includes('b-2') ? 'b-2' : 'a-1') };
+    };
+    const user = { workload: 'a', namespace: 'shop', customInjection, from: 'a-1', to: 'b-2' };
+    const { problems } = await readTemplateRejections({ send }, [user], newTrials({ send }, [named('spare')]));
+    assert.equal(problems.map(({ severity }) => severity).join(), expected);
+  });
+
 test('the namespace of the control plane is tried also if many others come before it', () =>
   assert.deepEqual(spareNamespaces([...'abcdef'.split(''), 'istio-system'].map(named)).join(), 'a,b,c,d,istio-system'));
 

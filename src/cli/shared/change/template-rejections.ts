@@ -7,7 +7,7 @@ import type { ApiServer } from '../../../ports/cluster.ts';
 import { dryRunSidecar, dryRunWith } from '../dry-run-pod.ts';
 import { inBatches } from '../in-batches.ts';
 import { enforcesPodSecurity, podSecurityLevel } from '../pod-security.ts';
-import { isUnlabelled, type Trials } from './trials.ts';
+import { isUnlabelled, passingFailure, type Trials } from './trials.ts';
 
 export interface TemplateUser {
   readonly workload: string;
@@ -42,9 +42,8 @@ export async function readTemplateRejections(
   const results = await inBatches([...groups.values()], async (group) => {
     const workloads = [...new Set(group.map(({ workload }) => workload))];
     const user = group[0] as TemplateUser;
-    const found = await tryTemplates(cluster, user, trials);
-    if (await isHarmless(found, user, (to) => tryTemplates(cluster, { ...user, to }, trials)))
-      return { workloads: [], problems: [] };
+    const found = await compare(user, (to) => tryTemplates(cluster, { ...user, to }, trials));
+    if (found.kind === 'created') return { workloads: [], problems: [] };
     const problems = [problemOf(found, user, listNames(workloads))];
     return { workloads: found.kind === 'rejected' ? workloads : [], problems };
   });
@@ -53,11 +52,23 @@ export async function readTemplateRejections(
 
 type Found = { readonly kind: 'created' | 'untried' } | { readonly kind: 'rejected'; readonly message: string };
 
-async function isHarmless(found: Found, { from, to }: TemplateUser, tryWith: (revision: string) => Promise<Found>) {
-  if (found.kind !== 'rejected') return found.kind === 'created';
-  if (ownFailure.test(found.message)) return false;
-  const isOfTemplate = / denied the request| is invalid/.test(found.message) || found.message.includes(podSecurity);
-  return !isOfTemplate || from === undefined || from === to || (await tryWith(from)).kind !== 'created';
+/** A rejection that the next revision has not caused counts as `created`. */
+async function compare({ from, to }: TemplateUser, tryWith: (revision: string) => Promise<Found>): Promise<Found> {
+  const found = await tryWith(to);
+  if (found.kind !== 'rejected' || ownFailure.test(found.message)) return found;
+  if (!isOfTemplate(found.message) || from === undefined || from === to) return { kind: 'created' };
+  const { kind } = await tryWith(from);
+  if (kind === 'created') return found;
+  return { kind: kind === 'rejected' ? 'created' : 'untried' };
+}
+
+function isOfTemplate(message: string): boolean {
+  return / denied the request| is invalid/.test(message) || message.includes(podSecurity);
+}
+
+/** The error of a template can contain words such as "timeout". */
+function isPassing(message: unknown): boolean {
+  return typeof message === 'string' && passingFailure.test(message) && !isOfTemplate(message);
 }
 
 /** Uses the first namespace in which the revision injects a pod without these templates. Only the Pod Security of the workload's namespace counts. */
@@ -67,10 +78,12 @@ async function tryTemplates(cluster: ApiServer, user: TemplateUser, trials: Tria
   for (const namespace of new Set(isUnlabelled(trials, own) ? [own, ...others] : [...others, own])) {
     if (typeof (await dryRunSidecar(cluster, namespace, user.to)) !== 'object') continue;
     const sidecar = await dryRunSidecar(cluster, namespace, user.to, user.customInjection);
+    if (isPassing(sidecar)) continue;
     if (typeof sidecar === 'string' && namespace !== own && sidecar.includes(podSecurity)) continue;
     if (typeof sidecar === 'string') return { kind: 'rejected', message: sidecar };
     const isUnchecked = sidecar !== undefined && namespace !== own && enforcesPodSecurity(trials.labels.get(own) ?? {});
     const message = isUnchecked ? await dryRunWith(cluster, own, sidecar) : undefined;
+    if (isPassing(message)) continue;
     return message?.includes(podSecurity) === true ? { kind: 'rejected', message } : { kind: 'created' };
   }
   return { kind: 'untried' };
@@ -79,8 +92,8 @@ async function tryTemplates(cluster: ApiServer, user: TemplateUser, trials: Tria
 function problemOf(found: Found, { customInjection, to }: TemplateUser, names: string): Problem {
   const [code, templates] = ['template-rejected', customInjection?.[templatesKey]] as const;
   if (found.kind !== 'rejected') {
-    const message = `it is not known whether ${to} accepts the templates ${templates} of ${names}, because no dry-run pod got that revision`;
-    const hint = `run \`fairway doctor --namespace\` with a namespace that has no revision label, and in which you may create pods`;
+    const message = `it is not known whether ${to} accepts the templates ${templates} of ${names}, because no dry run has shown it`;
+    const hint = `repeat the command, or run \`fairway doctor --namespace\` with a namespace that has no revision label, and in which you may create pods`;
     return { code, severity: 'warning', message, hint };
   }
   const message = `${to} rejects the new pods of ${names}, which have the templates ${templates}: ${found.message}`;

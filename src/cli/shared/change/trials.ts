@@ -25,6 +25,8 @@ export interface Trials {
 }
 
 export const missingRight = /cannot create resource/;
+/** These say nothing about the sidecar: a server is busy or down, or a quota has no room for one more pod. */
+export const passingFailure = /failed calling webhook|exceeded quota|timeout|timed out|too many requests|^HTTP \d/i;
 const mostNamespaces = 4;
 
 /** @param preferred the namespace to try first */
