@@ -42,7 +42,8 @@ export class SuccessorCheck {
       const defect = (await findDefect({ ...proxies, old })) ?? (await findSidecarEndpointDefect(proxies));
       if (defect === undefined && errors[0] !== undefined && isRescue !== true) throw errors[0];
       this.#errors.delete(pod.name);
-      if (defect === undefined) this.#attempts.set(pod.name, mostChecks);
+      // If its eviction fails, a defective pod must not run out of checks and count as good.
+      this.#attempts.set(pod.name, defect === undefined ? mostChecks : 0);
       return defect;
     } catch (error) {
       if (!(error instanceof TransientError)) throw error;

@@ -68,3 +68,19 @@ for (const [what, routes, kind, victim, silentPolls = 0] of [
     if (outcome.kind === 'done') assert.equal(outcome.uncheckedBecause, routes === undefined ? 'forbidden' : undefined);
     if (outcome.kind === 'failed') assert.match(outcome.because, /new Envoy lacks the route http\.8080/);
   });
+
+test('a replacement that has begun outlasts failed requests, and never takes a defective pod for good', async () => {
+  const { cluster, evicted } = released();
+  let nowMs = 0;
+  const send: Cluster['send'] = (request) =>
+    request.method === 'POST' && nowMs < 30_000 ? Promise.reject(new TransientError('reset')) : cluster.send(request);
+  const podHttp: PodHttp = ({ pod, path }) => {
+    if (nowMs === 0) return Promise.reject(new TransientError('not yet'));
+    const routes = pod === 'old' && path.includes('dynamic_route_configs') ? route : '';
+    return Promise.resolve({ status: 200, body: path.includes('dynamic_listeners') ? named : routes });
+  };
+  const sleep = async (ms: number) => void (nowMs += ms);
+  const old = { namespace: 'shop', name: 'old', uid: 'old', to: undefined };
+  const { kind } = await replacePod({ cluster: { ...cluster, send }, podHttp, nowMs: () => nowMs, sleep }, old);
+  assert.deepEqual([kind, evicted], ['failed', ['new']]);
+});

@@ -20,6 +20,7 @@ import type { Cluster, ClusterRequest } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { lastDeployMs } from './last-deploy.ts';
 import { sourceOf } from './new-pod.ts';
+import { patiently } from './patiently.ts';
 import { bodyOf, type PodName, sendTo } from './pod-client.ts';
 import { withWayOut } from './refusals.ts';
 import { SuccessorCheck } from './replace-defects.ts';
@@ -62,10 +63,10 @@ export const youngLabel: Refusal = {
 
 /** Begins a replacement, or continues the one that the pod records. After any error, a later call can continue. */
 export async function replacePod(dependencies: ReplaceDependencies, old: OldPod): Promise<Outcome> {
-  const { cluster, podHttp, sleep } = dependencies;
+  const { cluster, podHttp, nowMs, sleep } = dependencies;
   let { to } = old;
   const successors = podHttp && new SuccessorCheck({ cluster, podHttp }, old);
-  for (;;) {
+  const step = async (): Promise<Outcome | undefined> => {
     const pod = await sendTo<Pod>(cluster, { method: 'GET', path: pathOf(old) });
     if (pod === undefined || pod.metadata.uid !== old.uid || pod.metadata.deletionTimestamp !== undefined)
       return { kind: 'gone' };
@@ -76,9 +77,10 @@ export async function replacePod(dependencies: ReplaceDependencies, old: OldPod)
       : begin(dependencies, { ...old, to }, pod));
     const uncheckedBecause = successors?.uncheckedBecause();
     if (outcome?.kind === 'done' && uncheckedBecause !== undefined) return { kind: 'done', uncheckedBecause };
-    if (outcome !== undefined) return outcome;
-    await sleep(pollMs);
-  }
+    return outcome ?? (await sleep(pollMs).then(() => undefined));
+  };
+  // Only a replacement that has begun is worth waiting for: its new pod serves unchecked.
+  return (await step()) ?? (await patiently(step, nowMs, () => sleep(pollMs)));
 }
 
 /** Why the pod cannot be replaced now. It changes nothing: its only write is a dry run. */

@@ -170,7 +170,7 @@ function isBridged(metadata: Replicas['metadata']): boolean {
 }
 
 /** Urgent pods wait neither for their turn nor for a window. */
-export function isUrgent({ reason }: Pending): boolean {
+export function isUrgent({ reason }: Pick<Pending, 'reason'>): boolean {
   return reason !== 'upgrade' && reason !== 'bridged';
 }
 

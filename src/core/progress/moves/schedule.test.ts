@@ -286,6 +286,18 @@ test('a hold does not wait for the back-off of an upgrade, but has its own', () 
   assert.deepEqual(cluster.pass(), []);
 });
 
+test('an interrupted move does not inherit the back-off of refusals, and its own is at most a minute', () => {
+  const cluster = new Cluster({}, ['shop/a/0']);
+  const failAfter = (afterMs: number): number => {
+    const begun = cluster.pass(afterMs).length;
+    cluster.end({ kind: 'later', because: 'too many requests' });
+    return begun;
+  };
+  for (let tries = 0; tries < 12; tries++) assert.equal(failAfter(dayMs), 1);
+  cluster.put('shop/a/0', older, { [moverKey]: 'moving' });
+  assert.deepEqual([4000, 1000, 59_000, 1000].map(failAfter), [0, 1, 0, 1]);
+});
+
 test('a refusal is forgotten when the move of the workload has begun', () => {
   const cluster = new Cluster({}, ['shop/a/0']);
   cluster.pass();

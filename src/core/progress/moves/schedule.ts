@@ -10,6 +10,7 @@ import { moveCostMs, type Wave, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
 import { isFailure, type MoverState, type Stop } from '../index.ts';
+import { againMs, lastTry, nextTry, type Try, triedKey } from './back-off.ts';
 import { beginTimes, wavesOf } from './due.ts';
 import { hasRoom, type Successes, slowStartTest, stopsOthersTest, withSuccess } from './limits.ts';
 import { isUrgent, type Move, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
@@ -36,12 +37,6 @@ export type MoveResult =
   /** Nothing is wrong with the pod. For example, it is starting or has gone. */
   | { readonly kind: 'later'; readonly because: string };
 
-interface Try {
-  readonly count: number;
-  readonly againMs: number;
-  readonly wasUrgent: boolean;
-}
-
 export interface Schedule {
   readonly waves: readonly Wave[];
   readonly stops: readonly Stop[];
@@ -58,7 +53,6 @@ export interface Schedule {
 
 /** The time between two calls of `nextMoves`. */
 export const passMs = 2000;
-const backOff = { firstMs: 5000, longestMs: 3_600_000 };
 
 export function firstSchedule(saved: MoverState | undefined, nowMs: number): Schedule {
   const { waves = [], stops = [] } = saved ?? {};
@@ -88,16 +82,6 @@ export function nextMoves(
   return [{ ...schedule, running, spentUntilMs, turns: takeTurns(schedule.turns, begun) }, begun];
 }
 
-/** A back-off ends when the key changes. The label of the namespace may have caused the refusal. Crashes have their own back-off. */
-const triedKey = (uid: string, of: Pending, hasCrashed = of.hasCrashed === true): string =>
-  `${uid} ${of.to} ${of.labelled ?? ''} ${hasCrashed}`;
-
-/** Holds and rollbacks accept more than upgrades, so the back-off of an upgrade does not delay them. */
-function lastTry({ tried }: Schedule, uid: string, of: Pending): Try | undefined {
-  const last = tried.get(triedKey(uid, of));
-  return last?.wasUrgent === false && (of.reason === 'held' || of.reason === 'rollback') ? undefined : last;
-}
-
 /** A refusal also ends when a pod of the workload is marked as moving. A try alone is not enough, because most are refused again. */
 function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Schedule {
   if (schedule.stops.length + schedule.tried.size === 0) return schedule;
@@ -123,12 +107,12 @@ function candidates(rules: MoveRules, schedule: Schedule, all: readonly Pending[
   const mayBegin = (uid: string): boolean => !schedule.draining.has(uid);
   const pending = all.filter(({ pods }) => pods.keys().some(mayBegin));
   const beginMs = beginTimes(rules, schedule, pending, nowMs);
-  const triedOf = (uid: string, of: Pending) => lastTry(schedule, uid, of);
+  const triedOf = (uid: string, of: Pending) => lastTry(schedule.tried, uid, of);
   const ranked = pending.flatMap((each) => {
     if (beginMs(each) > nowMs || (each.isOwnerUnread && !each.hasCrashed)) return [];
     const [uid, name] =
       each.pods.entries().find(([id]) => mayBegin(id) && triedOf(id, each) === undefined) ??
-      each.pods.entries().find(([id]) => mayBegin(id) && (triedOf(id, each)?.againMs ?? 0) <= nowMs) ??
+      each.pods.entries().find(([id]) => mayBegin(id) && againMs(triedOf(id, each), each) <= nowMs) ??
       [];
     if (uid === undefined || name === undefined) return [];
     const rank = rankOf(each, triedOf(uid, each)?.count ?? 0, rules, schedule);
@@ -161,13 +145,8 @@ export function markDraining(schedule: Schedule, { pod }: Move): Schedule {
 /** Also a pod that has moved gets a back-off, because the watch reports the change later. */
 export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowMs: number): Schedule {
   const key = triedKey(move.pod.uid, move);
-  const count = lastTry(schedule, move.pod.uid, move)?.count ?? 0;
   const pauseMs = result.kind === 'refused' ? result.pauseMs : undefined;
-  const next = {
-    count: count + 1,
-    wasUrgent: isUrgent(move),
-    againMs: nowMs + (pauseMs ?? Math.min(backOff.firstMs * 2 ** count, backOff.longestMs)),
-  };
+  const next = nextTry(lastTry(schedule.tried, move.pod.uid, move), move, nowMs, pauseMs);
   const keys = pauseMs === undefined ? [key] : Array.from(move.pods.keys(), (uid) => triedKey(uid, move));
   return {
     ...schedule,
