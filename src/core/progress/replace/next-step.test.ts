@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { injectionStatusKey, replacedKey } from '../../workload/index.ts';
-import { nextStep, type Step } from './next-step.ts';
+import { nextStep, type Step, successorsOf } from './next-step.ts';
 import { releasePatch } from './record.ts';
 import { type Changes, example, labels, ownedBy, podOf } from './testing/example.ts';
 
@@ -106,3 +106,16 @@ for (const own of [undefined, 'Replace=true', 'Prune=false'])
       'argocd.argoproj.io/compare-options': null,
     });
   });
+
+test('the new pod is checked also if the clock of the mover is an hour ahead', () => {
+  const podAt = (name: string, time: string) =>
+    podOf(name, true, {
+      creationTimestamp: `1970-01-01T${time}Z`,
+      annotations: { [injectionStatusKey]: '{"revision":"b"}' },
+    });
+  const earlier = [podAt('other', '00:09:58')];
+  const patch = releasePatch(example({ others: earlier }), { to: 'b', since: '1970-01-01T01:10:00Z' });
+  const { annotations } = (patch as { readonly metadata: { readonly annotations: object } }).metadata;
+  const found = successorsOf(seen({ pod: old({}, { annotations }), others: [...earlier, podAt('new', '00:10:00')] }));
+  assert.equal(found.map(({ metadata }) => metadata.name).join(), 'new');
+});

@@ -8,7 +8,7 @@
 import { hasEnded, isDeleted, isPodReady, type Pod, readinessChangedMs } from '../../sidecar/handover/index.ts';
 import { parseRfc3339 } from '../../std/rfc3339.ts';
 import { ownerOf, proxyRevision, revisionName, selects } from '../../workload/index.ts';
-import { countOthers, type Deployment, podsOf, type ReplicaSet, type Replicas } from './observed.ts';
+import { countOthers, createdMs, type Deployment, podsOf, type ReplicaSet, type Replicas } from './observed.ts';
 import { type Outcome, outcomeOf, refused } from './outcome.ts';
 import {
   hashKey,
@@ -89,16 +89,17 @@ function awaitReplacement(observed: Remaining, record: Replacement, nowMs: numbe
   return readyMs < othersMs + minReadySeconds * 1000 ? waitOrUndo('others') : undo(observed, record, 'others');
 }
 
-/** The clocks of the mover and the API server may differ by this much. */
+/** The usual limit for the difference between the clocks of the mover and the API server. */
 const skewMs = 30_000;
 
-function newPodsOf({ set, replicas }: Remaining, { since }: Replacement): readonly Pod[] {
+/** `newestMs` needs no clock of the mover. `since` also finds a pod that was created in the same second as the newest one. */
+function newPodsOf({ set, replicas }: Remaining, { since, newestMs = Infinity }: Replacement): readonly Pod[] {
   if (set === undefined || replicas === undefined) return [];
-  return podsOf(set, replicas).filter((pod) => createdMs(pod) >= (parseRfc3339(since) ?? 0) - skewMs);
+  const earliestMs = Math.min(newestMs + 1, (parseRfc3339(since) ?? 0) - skewMs);
+  return podsOf(set, replicas).filter((pod) => createdMs(pod) >= earliestMs);
 }
 
 const readySinceMs = (pod: Pod): number => readinessChangedMs(pod) ?? 0;
-const createdMs = ({ metadata }: Pod): number => parseRfc3339(metadata.creationTimestamp ?? '') ?? 0;
 
 /** Krispr lets a pod pass if it does not answer in time, so the real pod can differ from that of the dry run. */
 function hasNewPodWithoutProxy(observed: Remaining, record: Replacement): boolean {

@@ -1,6 +1,7 @@
 // The parts of a Deployment and its ReplicaSets that a replacement reads, as the API server returns them.
 import { hasEnded, isDeleted, isPodReady, type Pod } from '../../sidecar/handover/index.ts';
 import type { JsonObject } from '../../std/json.ts';
+import { parseRfc3339 } from '../../std/rfc3339.ts';
 import { type Labels, ownerOf, type Selector } from '../../workload/index.ts';
 
 export interface Deployment {
@@ -67,6 +68,11 @@ export function countOthers(pod: Pod, replicas: Replicas): number {
     const ready = pods.filter((each) => isPodReady(each) && each.metadata.uid !== pod.metadata.uid);
     return sum + Math.min(Math.max(0, ready.length - surplus), set.status?.availableReplicas ?? 0);
   }, 0);
+}
+
+/** By the API server's clock, in whole seconds. */
+export function createdMs({ metadata }: Named): number {
+  return parseRfc3339(metadata.creationTimestamp ?? '') ?? 0;
 }
 
 type Named = Pick<Pod, 'metadata'>;

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { Pod } from '../../sidecar/handover/index.ts';
 import { parseObject, textAt } from '../../std/json.ts';
 import { replacedKey } from '../../workload/index.ts';
-import { countOthers, type Observed } from './observed.ts';
+import { countOthers, createdMs, type Observed, podsOf } from './observed.ts';
 
 export const hashKey = 'pod-template-hash';
 
@@ -18,6 +18,8 @@ const schema = z.object({
   hash: z.string().regex(/^[a-z0-9]{1,63}$/),
   to: z.string().max(63),
   since: z.string(),
+  /** The `createdMs` of the ReplicaSet's newest pod at the beginning. Earlier versions did not write it. */
+  newestMs: z.number().optional(),
   /** How many other pods were available at the beginning. */
   others: z.number(),
   /** Why the label was restored. */
@@ -69,6 +71,7 @@ export function releasePatch({ pod, set, replicas }: Observed, intent: Pick<Repl
       replicaSet: set.metadata.name,
       hash: pod.metadata.labels?.[hashKey] ?? '',
       others: countOthers(pod, replicas),
+      newestMs: podsOf(set, replicas).reduce((newest, each) => Math.max(newest, createdMs(each)), 0),
       ...intent,
     },
     changeOptions(pod, (own, added) => [added, ...own]),
