@@ -12,6 +12,11 @@ for (const [what, statuses, expected] of [
   ['keeps the old hold if the new one would be rejected', [403], /^dry-run UsageError: the hold keeps its old end/],
   ['repeats a failed creation', [409, 200, 403, 500, 201], /^dry-run DELETE POST POST POST done$/],
   ['accepts a creation whose answer was lost', [409, 200, 504, 409], /^dry-run DELETE POST POST done$/],
+  [
+    'says that the old hold may be gone',
+    [409, 504],
+    /^dry-run DELETE TransientError: .* may have deleted the old hold/,
+  ],
   ['says that the old hold is gone', [409, 200], /^dry-run DELETE( POST){6} TransientError: the old hold is deleted/],
 ] as const)
   test(`a renewal beyond 30 days ${what}`, async () => {

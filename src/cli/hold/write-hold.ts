@@ -22,9 +22,19 @@ export async function writeHold(cluster: ApiServer, hold: Hold, { stored, isActi
     await send(cluster, { ...create, method: 'PUT', path: `${create.path}/${holdName}` });
   } else {
     if (isActive) await checkCreation(cluster, create);
-    await deleteHold(cluster, hold.namespace);
+    await deleteHold(cluster, hold.namespace).catch(mayBeDeleted);
     await recreate(cluster, create, sleep);
   }
+}
+
+const repeatNow = 'run the command again now, because pods follow rollouts.yml without a hold';
+
+/** The API server may have deleted the hold although the request has failed. */
+function mayBeDeleted(error: unknown): never {
+  if (!(error instanceof TransientError)) throw error;
+  throw new TransientError(`the renewal has failed, and may have deleted the old hold: ${error.message}`, {
+    hint: repeatNow,
+  });
 }
 
 /** 409 counts as success: the API server checks quotas and policies first, and only then finds the old ConfigMap. */
@@ -47,9 +57,7 @@ async function recreate(cluster: ApiServer, create: ClusterRequest, sleep: Sleep
     if (pauseMs === undefined || status === 409)
       throw new TransientError(
         `the old hold is deleted, but the new one cannot be created: ${reasonOf(status, body)}`,
-        {
-          hint: 'run the command again now, because pods follow rollouts.yml without a hold',
-        },
+        { hint: repeatNow },
       );
     await sleep(pauseMs);
   }
