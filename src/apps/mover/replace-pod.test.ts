@@ -16,7 +16,7 @@ test('a refused replacement has the hint of its refusal', async () => {
 });
 
 /** A released pod and its ready successor. The ReplicaSet adopts the pod as soon as that has its label again. */
-function released() {
+function released(more: object = {}) {
   const record = {
     uid: 'old',
     deployment: 'web',
@@ -25,6 +25,7 @@ function released() {
     to: 'b',
     others: 1,
     since: '1970-01-01T00:00:00Z',
+    ...more,
   };
   let pod = podOf('old', true, {
     labels: { app: 'web' },
@@ -84,3 +85,13 @@ test('a replacement that has begun outlasts failed requests, and never takes a d
   const { kind } = await replacePod({ cluster: { ...cluster, send }, podHttp, nowMs: () => nowMs, sleep }, old);
   assert.deepEqual([kind, evicted], ['failed', ['new']]);
 });
+
+for (const isRescue of [true, false])
+  test(`a continued ${isRescue ? 'rollback does not wait' : 'upgrade waits'} for an old proxy that hangs`, async () => {
+    const { cluster } = released({ isRescue });
+    const podHttp: PodHttp = ({ pod }) =>
+      pod === 'old' ? Promise.reject(new TransientError('hangs')) : Promise.resolve({ status: 200, body: '' });
+    const old = { namespace: 'shop', name: 'old', uid: 'old', to: undefined };
+    const outcome = await replacePod({ cluster, podHttp, nowMs: () => 0, sleep: async () => {} }, old);
+    assert.deepEqual(outcome, { kind: 'done', ...(isRescue ? {} : { uncheckedBecause: 'hangs' }) });
+  });

@@ -65,13 +65,15 @@ export const youngLabel: Refusal = {
 export async function replacePod(dependencies: ReplaceDependencies, old: OldPod): Promise<Outcome> {
   const { cluster, podHttp, nowMs, sleep } = dependencies;
   let { to } = old;
-  const successors = podHttp && new SuccessorCheck({ cluster, podHttp }, old);
+  let successors: SuccessorCheck | undefined;
   const step = async (): Promise<Outcome | undefined> => {
     const pod = await sendTo<Pod>(cluster, { method: 'GET', path: pathOf(old) });
     if (pod === undefined || pod.metadata.uid !== old.uid || pod.metadata.deletionTimestamp !== undefined)
       return { kind: 'gone' };
     const hasBegun = pod.metadata.annotations?.[replacedKey] !== undefined;
     if (hasBegun) to = undefined;
+    const isRescue = old.isRescue === true || replacementOf(pod)?.isRescue;
+    successors ??= podHttp && new SuccessorCheck({ cluster, podHttp }, { ...old, isRescue });
     const outcome = await (hasBegun
       ? proceed(dependencies, old, pod, successors)
       : begin(dependencies, { ...old, to }, pod));
@@ -90,13 +92,13 @@ export async function replaceRefusal(cluster: Cluster, pod: Pod, wanted: Wanted)
 }
 
 async function begin({ cluster, nowMs }: ReplaceDependencies, old: OldPod, pod: Pod): Promise<Outcome | undefined> {
-  const { namespace, to } = old;
+  const { namespace, to, isRescue } = old;
   if (to === undefined) return { kind: 'refused', because: 'the replacement of the pod was undone' };
   const observed = await readOwners(cluster, namespace, pod);
   if (observed === undefined) return { kind: 'refused', ...notDeployment };
   const refusal = await refusalOf(cluster, observed, { namespace, to });
   if (refusal !== undefined) return { kind: 'refused', ...refusal };
-  const patch = releasePatch(observed, { to, since: new Date(nowMs()).toISOString() });
+  const patch = releasePatch(observed, { to, isRescue, since: new Date(nowMs()).toISOString() });
   return await perform(cluster, old, { kind: 'patch', patch });
 }
 

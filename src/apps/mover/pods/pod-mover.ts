@@ -156,7 +156,7 @@ export class PodMover {
 
   async #replace(move: Move, to: string | undefined, { signal }: MoveOptions): Promise<MoveResult> {
     const { namespace, pod, isRecalled } = move;
-    // An interrupted replacement may be an upgrade, so it gets all checks.
+    // The record of an interrupted replacement says whether it is a rescue.
     const old = { namespace, ...pod, to, isRecalled, isRescue: isUrgent(move) && move.reason !== 'interrupted' };
     const sleep = (ms: number): Promise<void> => this.#context.sleep(ms).then(() => signal.throwIfAborted());
     const outcome = await replacePod({ ...this.#context, sleep }, old);

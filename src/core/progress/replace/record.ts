@@ -22,6 +22,8 @@ const schema = z.object({
   newestMs: z.number().optional(),
   /** How many other pods were available at the beginning. */
   others: z.number(),
+  /** It is a hold or a rollback. A mover that continues it cannot see that otherwise. */
+  isRescue: z.boolean().optional(),
   /** Why the label was restored. */
   undone: z
     .enum([
@@ -61,7 +63,10 @@ export const notPruned = {
 } as const;
 
 /** Takes the pod out of its ReplicaSet and records that, atomically. `since` is in RFC 3339. */
-export function releasePatch({ pod, set, replicas }: Observed, intent: Pick<Replacement, 'to' | 'since'>): object {
+export function releasePatch(
+  { pod, set, replicas }: Observed,
+  intent: Pick<Replacement, 'to' | 'since' | 'isRescue'>,
+): object {
   return patchOf(
     pod,
     { [hashKey]: null },
