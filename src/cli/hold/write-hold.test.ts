@@ -10,6 +10,7 @@ const stored = { metadata: { creationTimestamp: '1970-01-01T00:00:00Z' } };
 for (const [what, statuses, expected] of [
   ['recreates the ConfigMap', [409, 200, 201], /^dry-run DELETE POST done$/],
   ['keeps the old hold if the new one would be rejected', [403], /^dry-run UsageError: the hold keeps its old end/],
+  ['continues if the old hold is gone already', [409, 404, 201], /^dry-run DELETE POST done$/],
   ['repeats a failed creation', [409, 200, 403, 500, 201], /^dry-run DELETE POST POST POST done$/],
   ['accepts a creation whose answer was lost', [409, 200, 504, 409], /^dry-run DELETE POST POST done$/],
   [

@@ -22,7 +22,7 @@ export async function writeHold(cluster: ApiServer, hold: Hold, { stored, isActi
     await send(cluster, { ...create, method: 'PUT', path: `${create.path}/${holdName}` });
   } else {
     if (isActive) await checkCreation(cluster, create);
-    await deleteHold(cluster, hold.namespace).catch(mayBeDeleted);
+    await send(cluster, deletionOf(hold.namespace), 'missing-ok').catch(mayBeDeleted);
     await recreate(cluster, create, sleep);
   }
 }
@@ -64,16 +64,21 @@ async function recreate(cluster: ApiServer, create: ClusterRequest, sleep: Sleep
 }
 
 export async function deleteHold(cluster: ApiServer, namespace: string): Promise<void> {
-  await send(cluster, { method: 'DELETE', path: `${configMapsPath(namespace)}/${holdName}` });
+  await send(cluster, deletionOf(namespace));
+}
+
+function deletionOf(namespace: string): ClusterRequest {
+  return { method: 'DELETE', path: `${configMapsPath(namespace)}/${holdName}` };
 }
 
 function configMapsPath(namespace: string): string {
   return `/api/v1/namespaces/${namespace}/configmaps`;
 }
 
-export async function send(cluster: ApiServer, request: ClusterRequest): Promise<JsonObject> {
+/** @param missing accepts 404, which a repeated DELETE gets if only the first answer was lost */
+export async function send(cluster: ApiServer, request: ClusterRequest, missing?: 'missing-ok'): Promise<JsonObject> {
   const { status, body } = await sendRequest(cluster, request);
-  if (status < 300) return asObject(body);
+  if (status < 300 || (status === 404 && missing !== undefined)) return asObject(body);
   const message = `${request.method} ${request.path}: ${reasonOf(status, body)}`;
   if (isTransient(status)) throw new TransientError(message, { hint: 'try again' });
   throw new UsageError(message, { hint: 'name a namespace in which you have the role `edit` with -n' });
