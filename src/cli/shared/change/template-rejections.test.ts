@@ -15,7 +15,8 @@ for (const [what, rejecting, labelled, severities, message = 'requested template
   ['rejects the templates', /spire/, '', ['error']],
   ['rejects them, in a namespace with the old label', /spare.*spire/, 'shop', ['error']],
   ['rejects them, in a namespace that rejects every pod', /shop|spire/, '', ['error']],
-  ['misses an annotation of the workload', /spire/, '', [], 'spec.volumes[0].secret.secretName: Required value'],
+  ['misses an annotation of the workload', /spire/, '', [], 'Pod "a" is invalid: spec.volumes[0].name: Required value'],
+  ['is tried on a server that has just started', /spire/, '', ['warning'], 'not yet ready to handle request'],
   ['gets no pod in any namespace', /./, '', ['warning']],
 ] as const)
   test(`a revision that ${what} gives [${severities.join()}]`, async () => {

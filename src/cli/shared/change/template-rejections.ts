@@ -56,19 +56,15 @@ type Found = { readonly kind: 'created' | 'untried' } | { readonly kind: 'reject
 async function compare({ from, to }: TemplateUser, tryWith: (revision: string) => Promise<Found>): Promise<Found> {
   const found = await tryWith(to);
   if (found.kind !== 'rejected' || ownFailure.test(found.message)) return found;
-  if (!isOfTemplate(found.message) || from === undefined || from === to) return { kind: 'created' };
+  if (from === undefined || from === to) return { kind: 'created' };
   const { kind } = await tryWith(from);
   if (kind === 'created') return found;
   return { kind: kind === 'rejected' ? 'created' : 'untried' };
 }
 
+/** Other errors, such as those of a busy server, say nothing about the template. */
 function isOfTemplate(message: string): boolean {
-  return / denied the request| is invalid/.test(message) || message.includes(podSecurity);
-}
-
-/** The error of a template can contain words such as "timeout". */
-function isPassing(message: unknown): boolean {
-  return typeof message === 'string' && passingFailure.test(message) && !isOfTemplate(message);
+  return ownFailure.test(message) || / denied the request| is invalid/.test(message) || message.includes(podSecurity);
 }
 
 /** Uses the first namespace in which the revision injects a pod without these templates. Only the Pod Security of the workload's namespace counts. */
@@ -78,13 +74,15 @@ async function tryTemplates(cluster: ApiServer, user: TemplateUser, trials: Tria
   for (const namespace of new Set(isUnlabelled(trials, own) ? [own, ...others] : [...others, own])) {
     if (typeof (await dryRunSidecar(cluster, namespace, user.to)) !== 'object') continue;
     const sidecar = await dryRunSidecar(cluster, namespace, user.to, user.customInjection);
-    if (isPassing(sidecar)) continue;
+    if (typeof sidecar === 'string' && !isOfTemplate(sidecar)) continue;
     if (typeof sidecar === 'string' && namespace !== own && sidecar.includes(podSecurity)) continue;
     if (typeof sidecar === 'string') return { kind: 'rejected', message: sidecar };
     const isUnchecked = sidecar !== undefined && namespace !== own && enforcesPodSecurity(trials.labels.get(own) ?? {});
     const message = isUnchecked ? await dryRunWith(cluster, own, sidecar) : undefined;
-    if (isPassing(message)) continue;
-    return message?.includes(podSecurity) === true ? { kind: 'rejected', message } : { kind: 'created' };
+    if (message?.includes(podSecurity) === true) return { kind: 'rejected', message };
+    // The API server checks quotas after Pod Security.
+    if (message === undefined || !passingFailure.test(message) || message.includes('exceeded quota'))
+      return { kind: 'created' };
   }
   return { kind: 'untried' };
 }
