@@ -19,6 +19,8 @@ export class SuccessorCheck {
   readonly #attempts = new Map<string, number>();
   /** Why the last attempt has failed, by the name of the new pod. */
   readonly #errors = new Map<string, string>();
+  /** By the name of the new pod. Its eviction can fail, and then it must not count as good. */
+  readonly #defects = new Map<string, string>();
 
   constructor(access: Access, old: OldPod) {
     this.#access = access;
@@ -33,6 +35,7 @@ export class SuccessorCheck {
 
   /** The defect of the pod's proxy. Undefined if it has none, or does not answer. */
   async check(pod: PodName): Promise<string | undefined> {
+    if (this.#defects.has(pod.name)) return this.#defects.get(pod.name);
     this.#attempts.set(pod.name, (this.#attempts.get(pod.name) ?? 0) + 1);
     try {
       const { isRescue } = this.#old;
@@ -42,7 +45,7 @@ export class SuccessorCheck {
       const defect = (await findDefect({ ...proxies, old })) ?? (await findSidecarEndpointDefect(proxies));
       if (defect === undefined && errors[0] !== undefined && isRescue !== true) throw errors[0];
       this.#errors.delete(pod.name);
-      // If its eviction fails, a defective pod must not run out of checks and count as good.
+      if (defect !== undefined) this.#defects.set(pod.name, defect);
       this.#attempts.set(pod.name, defect === undefined ? mostChecks : 0);
       return defect;
     } catch (error) {

@@ -74,9 +74,11 @@ test('a replacement that has begun outlasts failed requests, and never takes a d
   const { cluster, evicted } = released();
   let nowMs = 0;
   const send: Cluster['send'] = (request) =>
-    request.method === 'POST' && nowMs < 30_000 ? Promise.reject(new TransientError('reset')) : cluster.send(request);
+    nowMs === 0 || (request.method === 'POST' && nowMs < 30_000)
+      ? Promise.reject(new TransientError('reset'))
+      : cluster.send(request);
   const podHttp: PodHttp = ({ pod, path }) => {
-    if (nowMs === 0) return Promise.reject(new TransientError('not yet'));
+    if (nowMs !== 2000) return Promise.reject(new TransientError('no port forwarding'));
     const routes = pod === 'old' && path.includes('dynamic_route_configs') ? route : '';
     return Promise.resolve({ status: 200, body: path.includes('dynamic_listeners') ? named : routes });
   };

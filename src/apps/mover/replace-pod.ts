@@ -82,7 +82,8 @@ export async function replacePod(dependencies: ReplaceDependencies, old: OldPod)
     return outcome ?? (await sleep(pollMs).then(() => undefined));
   };
   // Only a replacement that has begun is worth waiting for: its new pod serves unchecked.
-  return (await step()) ?? (await patiently(step, nowMs, () => sleep(pollMs)));
+  const first = to === undefined ? undefined : await step();
+  return first ?? (await patiently(step, nowMs, () => sleep(pollMs)));
 }
 
 /** Why the pod cannot be replaced now. It changes nothing: its only write is a dry run. */

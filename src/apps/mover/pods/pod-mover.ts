@@ -131,7 +131,8 @@ export class PodMover {
     await mark(client, outcome.kind === 'stays' || outcome.kind === 'stopped' ? 'bridged' : null);
     if (outcome.kind === 'done') return { kind: 'moved', way: 'in-place' };
     if (outcome.kind === 'stays') return { kind: 'moved', way: 'in-place', staysBecause: outcome.because };
-    return 'hasArrived' in outcome ? { kind: 'later', because: outcome.because } : failed('in-place', outcome.because);
+    if ('hasArrived' in outcome) return { kind: 'later', because: outcome.because, isSoon: true };
+    return failed('in-place', outcome.because);
   }
 
   async #handOver(move: PodMove, { connectionsMs, onDraining, signal }: MoveOptions): Promise<Outcome> {

@@ -29,7 +29,8 @@ export function againMs(last: Try | undefined, { reason }: Pending): number {
 
 /** @param pauseMs replaces the back-off */
 export function nextTry(last: Try | undefined, { reason }: Pending, nowMs: number, pauseMs?: number): Try {
-  const count = last?.count ?? 0;
+  const isNewlyInterrupted = reason === 'interrupted' && last?.reason !== reason;
+  const count = isNewlyInterrupted ? 0 : (last?.count ?? 0);
   const waitMs = pauseMs ?? Math.min(backOff.firstMs * 2 ** count, backOff.longestMs);
   return { count: count + 1, reason, endedMs: nowMs, waitMs };
 }

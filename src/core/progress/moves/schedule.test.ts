@@ -295,7 +295,15 @@ test('an interrupted move does not inherit the back-off of refusals, and its own
   };
   for (let tries = 0; tries < 12; tries++) assert.equal(failAfter(dayMs), 1);
   cluster.put('shop/a/0', older, { [moverKey]: 'moving' });
-  assert.deepEqual([4000, 1000, 59_000, 1000].map(failAfter), [0, 1, 0, 1]);
+  assert.deepEqual([4000, 1000, 5000, 10_000, 20_000, 40_000, 59_000, 1000].map(failAfter), [0, 1, 1, 1, 1, 1, 0, 1]);
+});
+
+test('a pod that has to be watched gets no growing back-off', () => {
+  const cluster = new Cluster({}, ['shop/a/0']);
+  for (let tries = 0; tries < 4; tries++) {
+    assert.deepEqual(cluster.pass(5000), ['shop/a/0']);
+    cluster.end({ kind: 'later', because: 'its bridge can still start', isSoon: true });
+  }
 });
 
 test('a refusal is forgotten when the move of the workload has begun', () => {

@@ -34,8 +34,8 @@ export type MoveResult =
       readonly because: string;
       readonly pauseMs?: number | undefined;
     } & Pick<Stop, 'remedy' | 'cause'>)
-  /** Nothing is wrong with the pod. For example, it is starting or has gone. */
-  | { readonly kind: 'later'; readonly because: string };
+  /** Nothing is wrong with the pod. For example, it is starting or has gone. `isSoon`: the pod has to be watched, so it gets no back-off. */
+  | { readonly kind: 'later'; readonly because: string; readonly isSoon?: true };
 
 export interface Schedule {
   readonly waves: readonly Wave[];
@@ -146,7 +146,8 @@ export function markDraining(schedule: Schedule, { pod }: Move): Schedule {
 export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowMs: number): Schedule {
   const key = triedKey(move.pod.uid, move);
   const pauseMs = result.kind === 'refused' ? result.pauseMs : undefined;
-  const next = nextTry(lastTry(schedule.tried, move.pod.uid, move), move, nowMs, pauseMs);
+  const last = result.kind === 'later' && result.isSoon ? undefined : lastTry(schedule.tried, move.pod.uid, move);
+  const next = nextTry(last, move, nowMs, pauseMs);
   const keys = pauseMs === undefined ? [key] : Array.from(move.pods.keys(), (uid) => triedKey(uid, move));
   return {
     ...schedule,

@@ -22,7 +22,7 @@ const schema = z.object({
   newestMs: z.number().optional(),
   /** How many other pods were available at the beginning. */
   others: z.number(),
-  /** It is a hold or a rollback. A mover that continues it cannot see that otherwise. */
+  /** Set for a hold or a rollback, so that a later call uses the same checks. */
   isRescue: z.boolean().optional(),
   /** Why the label was restored. */
   undone: z
