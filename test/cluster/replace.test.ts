@@ -103,6 +103,17 @@ describe('replace', { concurrency: 12 }, () => {
       await until('no pods', () => workload.hasConverged('b'));
     });
 
+  test('the record of a rollback says so, for the call that continues it', async (t) => {
+    const [workload, pod] = await started(t);
+    const dependencies = {
+      cluster: workload.cluster,
+      nowMs: Date.now,
+      sleep: () => Promise.reject(new Error('killed')),
+    };
+    await assert.rejects(replacePod(dependencies, { ...targetOf(workload, pod), isRescue: true }), /killed/);
+    assert.match((await workload.pods()).find(hasRecord)?.metadata.annotations?.[replacedKey] ?? '', /"isRescue":true/);
+  });
+
   test('another uid, a forged record and a call without a revision begin nothing', async (t) => {
     const [workload, pod] = await started(t);
     const dependencies = { cluster: workload.cluster, nowMs: Date.now, sleep: () => assert.fail('it has begun') };

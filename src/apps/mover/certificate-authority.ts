@@ -6,6 +6,8 @@ import { readEndpoints } from '../shared/service-endpoints.ts';
 /** Why no proxy can start in the pod. Undefined if one can, or if the cluster does not show it. */
 export async function readCaObstacle(cluster: Cluster, pod: Pod): Promise<string | undefined> {
   const ca = caServiceOf(pod);
-  if (ca === undefined || !(await readEndpoints(cluster, ca)).isSilent) return undefined;
+  // Without its CA, the bridge does not get ready, and the pod keeps its proxy. So a failed request need not stop the move.
+  const endpoints = ca && (await readEndpoints(cluster, ca).catch(() => undefined));
+  if (ca === undefined || endpoints?.isSilent !== true) return undefined;
   return `its proxy gets certificates from the Service ${ca.namespace}/${ca.name}, which is missing or has no ready pod`;
 }

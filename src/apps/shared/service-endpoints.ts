@@ -29,13 +29,11 @@ interface Endpoints {
 
 const unknown: Endpoints = { addresses: [], isSilent: false };
 
-/** Never fails: if the cluster does not show the endpoints, there are no addresses, but the Service does not count as silent. */
-export async function readEndpoints(cluster: ApiServer, service: Service): Promise<Endpoints> {
-  return await endpointsOf(cluster, service).catch(() => unknown);
-}
-
-/** The addresses of the Service's pods. The Service's own address is valid only in the cluster; outside, it may belong to another machine. */
-async function endpointsOf(cluster: ApiServer, { namespace, name, port = 443 }: Service): Promise<Endpoints> {
+/**
+ * The addresses of the Service's pods. The Service's own address is valid only in the cluster; outside, it may belong to another machine.
+ * If the cluster does not show the endpoints, there are no addresses, but the Service does not count as silent.
+ */
+export async function readEndpoints(cluster: ApiServer, { namespace, name, port = 443 }: Service): Promise<Endpoints> {
   const path = `/api/v1/namespaces/${namespace}/services/${name}`;
   const { status, body } = await cluster.send({ method: 'GET', path });
   if (status === 404) return { addresses: [], isSilent: true };

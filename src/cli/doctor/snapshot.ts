@@ -1,4 +1,5 @@
 // Reads everything that `fairway doctor` checks from a cluster.
+
 import { X509Certificate } from 'node:crypto';
 import { readEndpoints } from '../../apps/shared/service-endpoints.ts';
 import {
@@ -34,6 +35,7 @@ import { readLastJobProxies } from '../shared/last-jobs.ts';
 import type { Workload } from '../shared/lean-workload.ts';
 import { podFacts, readPods } from '../shared/pods.ts';
 import { ruleFacts } from '../shared/rule-facts.ts';
+import { withFailures } from '../shared/send-request.ts';
 import { factsOf, readStuck, readWorkloads } from '../shared/workloads.ts';
 import { readPolicy } from './policy.ts';
 import { probesOf } from './probe-namespaces.ts';
@@ -112,7 +114,7 @@ async function readServices(
   const found = validatorsOf(await validatingConfigurationsOf(cluster));
   const checked = found.map(async (each) => ({
     ...each,
-    isSilent: (await readEndpoints(cluster, each.service)).isSilent,
+    isSilent: (await readEndpoints(withFailures(cluster), each.service)).isSilent,
   }));
   const [trust, validators] = [await readTrust(cluster, configurations), await Promise.all(checked)];
   return { trust, validators, services: await readForgottenServices(cluster, nowMs) };

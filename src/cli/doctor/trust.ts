@@ -1,11 +1,13 @@
 // Checks whether each webhook's caBundle matches the certificate that its server presents. Fairway's own webhooks are also compared with the Secret of
 // their certificate authority. A server that cannot be reached from here is not an error.
+
 import { X509Certificate } from 'node:crypto';
 import { readEndpoints, type Service } from '../../apps/shared/service-endpoints.ts';
 import type { Configuration, Trust } from '../../core/admission/injectors/index.ts';
 import { appName, caSecretName } from '../../core/admission/install/index.ts';
 import { asObject, textAt } from '../../core/std/json.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { withFailures } from '../shared/send-request.ts';
 import { handshake } from './handshake.ts';
 
 /** All replicas present the same certificate, so a few of them are enough. */
@@ -36,7 +38,7 @@ async function trustIn(cluster: Cluster, { webhook, bundle, service }: Target): 
   const secret = service.name === appName ? await secretTrust(cluster, service, ca) : undefined;
   if (secret !== undefined && secret !== 'trusted') return { kind: 'untrusted', webhook, ...secret };
   const servername = `${service.name}.${service.namespace}.svc`;
-  const { addresses, isSilent } = await readEndpoints(cluster, service);
+  const { addresses, isSilent } = await readEndpoints(withFailures(cluster), service);
   if (isSilent) return { kind: 'silent', webhook, service, isTrusted: secret === 'trusted' };
   const results = await Promise.all(
     addresses.slice(0, mostAddresses).map((at) => handshake({ ...at, ca, servername })),
@@ -57,7 +59,7 @@ async function secretTrust(
   ca: string,
 ): Promise<'trusted' | { readonly certificate: string; readonly reason: string } | undefined> {
   const path = `/api/v1/namespaces/${namespace}/secrets/${caSecretName}`;
-  const { status, body } = await cluster.send({ method: 'GET', path });
+  const { status, body } = await withFailures(cluster).send({ method: 'GET', path });
   const root = status === 200 ? textAt(asObject(asObject(body)['data']), 'root.crt') : undefined;
   if (root === undefined) return undefined;
   const fingerprint = fingerprints(Buffer.from(root, 'base64').toString('utf8'))[0];

@@ -1,5 +1,7 @@
 // Requests to an API server that may ask its clients to wait.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { TransientError } from '../../core/std/errors.ts';
+import { asObject, textAt } from '../../core/std/json.ts';
 import type { ApiServer, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 
 const mostRetries = 10;
@@ -20,4 +22,22 @@ export async function sendRequest(cluster: ApiServer, request: ClusterRequest): 
 /** For code that calls `send` itself. */
 export function withRetries<T extends ApiServer>(cluster: T): T {
   return { ...cluster, send: (request: ClusterRequest) => sendRequest(cluster, request) };
+}
+
+/**
+ * For a check that is skipped if the account may not read its objects. A failure of the server must not skip it too.
+ * Its `send` repeats throttled requests, and throws a TransientError for a last status of 429 or 5xx.
+ */
+export function withFailures(cluster: ApiServer): ApiServer {
+  const send: ApiServer['send'] = async (request) => {
+    const response = await sendRequest(cluster, request);
+    if (response.status !== 429 && response.status < 500) return response;
+    const parts = [
+      `${request.method} ${request.path}`,
+      `HTTP ${response.status}`,
+      textAt(asObject(response.body), 'message'),
+    ];
+    throw new TransientError(parts.filter(Boolean).join(': '), { hint: 'try again later' });
+  };
+  return { send };
 }

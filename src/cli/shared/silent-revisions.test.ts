@@ -25,5 +25,16 @@ test('a revision is silent if the Service of its istiod has no ready pod', async
   assert.deepEqual(await readSilentRevisions({ send }), ['down']);
 });
 
+test('a throttled list of endpoints is repeated, and a failed one is an error', async () => {
+  const answers = [{ status: 429, retryAfterMs: 1 }, { status: 200 }, { status: 500 }];
+  const send: ApiServer['send'] = async ({ path }) => ({
+    status: 200,
+    ...(path.includes('endpointslices') && answers.shift()),
+    body: { items: path.includes('webhook') ? [takenOver('down')] : [] },
+  });
+  assert.deepEqual(await readSilentRevisions({ send }), ['down']);
+  await assert.rejects(readSilentRevisions({ send }), /endpointslices.*: HTTP 500$/);
+});
+
 test('an account without rights finds none', async () =>
   assert.deepEqual(await readSilentRevisions({ send: () => Promise.resolve({ status: 403, body: {} }) }), []));

@@ -5,6 +5,7 @@ import { revisionKey } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf } from './cluster-objects.ts';
 import { noneIfForbidden } from './list-objects.ts';
+import { withFailures } from './send-request.ts';
 
 /** Checks each injector for a ready pod, and after `take-over` also istiod. Empty if the account may not read that. */
 export async function readSilentRevisions(cluster: ApiServer): Promise<readonly string[]> {
@@ -13,7 +14,7 @@ export async function readSilentRevisions(cluster: ApiServer): Promise<readonly 
     const takenOver = metadata.annotations?.[savedSelectorsAnnotation] && metadata.labels?.[revisionKey];
     const revision = injectorsOf([configuration])[0]?.revision ?? takenOver;
     const service = webhooks[0]?.clientConfig?.service as Service | undefined;
-    return revision && service && (await readEndpoints(cluster, service)).isSilent ? [revision] : [];
+    return revision && service && (await readEndpoints(withFailures(cluster), service)).isSilent ? [revision] : [];
   });
   return (await Promise.all(found)).flat();
 }

@@ -114,7 +114,10 @@ test('a rollback that only waits for a pull has not failed, so that the other po
   const { move } = await stoppedUpgrade('upgrade', { missingImage: 'proxyv2:third', pullReason: 'ImagePullBackOff' });
   await move({ reason: 'interrupted', to: 'old', isRecalled: true });
   assert.match(JSON.stringify(await move({ reason: 'upgrade', to: 'third' })), /"failed".*report: ImagePullBackOff/);
-  assert.partialDeepStrictEqual(await move({ reason: 'held', from: 'third', to: 'old' }), { kind: 'later', isSoon: true });
+  assert.partialDeepStrictEqual(await move({ reason: 'held', from: 'third', to: 'old' }), {
+    kind: 'later',
+    isSoon: true,
+  });
 });
 
 test('a hold leaves a pod that `fairway move` has finished meanwhile', async () => {
