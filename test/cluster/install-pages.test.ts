@@ -149,6 +149,23 @@ test('Helm 3: an upgrade and a rollback keep the webhooks of the server', async 
   kubectl(['delete', 'namespace', 'fairway-system']);
 });
 
+test('an uninstallation also deletes the injector of a failed upgrade', async () => {
+  const upgrade = `helm upgrade fairway ${chart} --reuse-values`;
+  await runHelm('Helm 4', `helm install fairway ${chart} --create-namespace ${required}`);
+  const { status } = await run(withHelm('Helm 4', `${upgrade} --set 'inject={${revision}}' --wait --timeout 2s`));
+  await runHelm('Helm 4', `${upgrade} --set replicaCount=3`);
+  assert.deepEqual([status, injectors()], [1, `istio-fairway-inject-${revision}:`]);
+  await uninstall('Helm 4', 'helm uninstall fairway --namespace fairway-system');
+  kubectl(['delete', 'namespace', 'fairway-system']);
+  kubectl([
+    'delete',
+    'roles,rolebindings,clusterroles,clusterrolebindings',
+    '-A',
+    '-l',
+    'app.kubernetes.io/part-of=fairway',
+  ]);
+});
+
 test('Helm does not delete an injector with the earlier name', async () => {
   const name = `fairway-2-inject-${revision}`;
   const url = 'https://127.0.0.1:1';
