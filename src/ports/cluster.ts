@@ -25,6 +25,8 @@ export interface ClusterRequest {
   readonly accept?: string;
   /** For lists of metadata. The managedFields in the response may then be empty, which halves the time to parse it. */
   readonly skipsManagedFields?: boolean;
+  /** Asks for `dateMs` in the response. */
+  readonly readsDate?: boolean;
   /** A longer response is an error, whose cause is a RangeError. */
   readonly maxBytes?: number;
   /** Like `maxBytes`, for the number of maps, lists and commas in the response. */
@@ -37,6 +39,8 @@ export interface ClusterResponse {
   readonly body: unknown;
   /** How long the server asks to wait before the next try. */
   readonly retryAfterMs?: number;
+  /** The server's time from the header Date, in whole seconds. */
+  readonly dateMs?: number;
 }
 
 /** Receives the objects, or only their metadata. */

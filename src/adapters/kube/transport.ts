@@ -12,6 +12,7 @@ import { Agent, request as secureRequest } from 'node:https';
 import { pipeline, type Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { TransientError } from '../../core/std/errors.ts';
+import { withoutUndefined } from '../../core/std/json.ts';
 import { nestsBeyond } from '../../core/std/nesting.ts';
 import type { ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 import { failure } from '../node/failure.ts';
@@ -93,11 +94,11 @@ async function sendOnce(open: Open, request: TransportRequest, server: Server, b
     const response = await open(request, acceptingGzip(options), signal);
     const chunks = budget.limit(decompressed(response), namespaceOf(request.path), signal);
     const text = await readText(chunks, request.maxBytes ?? maxBodyBytes);
-    const after = retryAfter(response);
+    const dateMs = (request.readsDate === true && Date.parse(response.headers.date ?? '')) || undefined;
     return {
       status: response.statusCode ?? 0,
       body: parse(request.skipsManagedFields === true ? emptyManagedFields(text) : text, request.maxValues),
-      ...(after === undefined ? {} : { retryAfterMs: after }),
+      ...withoutUndefined({ retryAfterMs: retryAfter(response), dateMs }),
     };
   } catch (cause) {
     const reason = signal?.aborted === true ? `no answer within ${timeoutMs / 1000} s` : failure(cause).problem.trim();

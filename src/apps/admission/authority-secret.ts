@@ -28,12 +28,14 @@ export interface AuthoritySecret {
   readonly certificates: Certificates;
   /** The resourceVersion; absent if there is no Secret yet. */
   readonly version?: string | undefined;
+  /** The API server's time when the Secret was read. */
+  readonly dateMs?: number | undefined;
 }
 
 export async function readSecret(cluster: Sender, { namespace, name }: Location): Promise<AuthoritySecret> {
   const path = `/api/v1/namespaces/${namespace}/secrets/${name}`;
-  const { status, body } = await cluster.send({ method: 'GET', path });
-  if (status === 404) return { certificates: {} };
+  const { status, body, dateMs } = await cluster.send({ method: 'GET', path, readsDate: true });
+  if (status === 404) return { certificates: {}, dateMs };
   if (status !== 200) throw new Error(`reading the Secret: HTTP ${status}`);
   const { metadata, data = {} } = body as {
     metadata: { resourceVersion: string };
@@ -43,7 +45,7 @@ export async function readSecret(cluster: Sender, { namespace, name }: Location)
   const pairs = roles.map(
     (role) => [role, { cert: text(`${keyNames[role]}.crt`), key: text(`${keyNames[role]}.key`) }] as const,
   );
-  return { certificates: usable(Object.fromEntries(pairs)), version: metadata.resourceVersion };
+  return { certificates: usable(Object.fromEntries(pairs)), version: metadata.resourceVersion, dateMs };
 }
 
 /** A root that has lost its key becomes the previous one: clients trust it until all replicas have a new leaf. */

@@ -77,14 +77,17 @@ function replicas(...names: readonly string[]) {
   const answer = (request: ClusterRequest): ClusterResponse => {
     if (
       request.path.endsWith('/forbidden') ||
-      (request.method === 'PUT' && readOnly.has(request.path.split('/').at(-1) ?? ''))
+      (request.method !== 'GET' && readOnly.has(request.path.split('/').at(-1) ?? ''))
     )
       return { status: 403, body: {} };
     if (request.path.endsWith('/secrets/fairway-admission-ca') && request.method === 'GET') reads++;
     return objects.answer(request);
   };
-  const start = (name: string, configuration = 'istio-fairway-inject-not-applied'): OwnAuthority => {
-    const cluster = fakeCluster(answer);
+  const start = (name: string, configuration = 'istio-fairway-inject-not-applied', skewMs = 0): OwnAuthority => {
+    const cluster = fakeCluster((request) => ({
+      ...answer(request),
+      ...(skewMs !== 0 && request.readsDate && { dateMs: nowMs }),
+    }));
     const elector = createLeaderElector({
       cluster,
       namespace: service.namespace,
@@ -103,7 +106,7 @@ function replicas(...names: readonly string[]) {
       isServed: (each) => !unserved.has(each),
       policy: { rootLifeMs: 600 * minute, leafLifeMs: 60 * minute, settleMs: 5 * minute },
       intervalMs: 1,
-      nowMs: () => nowMs,
+      nowMs: () => nowMs + skewMs,
       log: { ...quiet, warn: (fields) => warnings.push(fields) },
     });
     started.push(authority);
@@ -194,6 +197,30 @@ describe('the authority', () => {
     kept.put(path, { ...secret, data: { ...(secret['data'] as object), 'root.crt': '' } });
     await runs(2);
     assert.equal(bundle(kept).length, 1);
+  });
+
+  for (const skewMs of [10 * minute, -100 * minute])
+    test(`a leader whose clock is wrong by ${skewMs / minute} minutes uses the API server's, and warns once`, async () => {
+      const { start, advance, runs, warnings } = replicas();
+      const { cert } = await start('a', undefined, skewMs).certificate();
+      await runs(3);
+      assert.equal(Date.parse(new X509Certificate(cert).validTo), advance(0) + 60 * minute);
+      assert.equal(warnings.length, 1);
+    });
+
+  test('a root that replaces a leaked one signs no leaf before the configurations trust it', async () => {
+    const { all, kept, readOnly, runs } = replicas('a');
+    const before = await all[0]?.certificate();
+    await runs(2);
+    readOnly.add('fairway-1-krispr');
+    const path = '/api/v1/namespaces/fairway-system/secrets/fairway-admission-ca';
+    const secret = kept.get(path) ?? {};
+    kept.put(path, { ...secret, data: { ...(secret['data'] as object), 'root.key': '' } });
+    await runs(4);
+    assert.deepEqual(await all[0]?.certificate(), before);
+    readOnly.clear();
+    await runs(4);
+    assert.notDeepEqual(await all[0]?.certificate(), before);
   });
 
   test('after a new install, the caBundle is there before a replica serves, although the old Lease is held', async () => {

@@ -18,6 +18,7 @@ import { followRollout, updateCaBundles } from './ca-bundles.ts';
 import type { LeaderElector } from './leader-elector.ts';
 import { startLoop } from './loop.ts';
 import type { Certificate } from './server.ts';
+import { serverClock } from './server-clock.ts';
 
 export interface OwnAuthority {
   /** The certificate to serve; waits for the first one. */
@@ -52,13 +53,16 @@ export function startAuthority(options: AuthorityOptions): OwnAuthority {
   const [isSettled, active] = [followRollout(options), new Set<string>()];
   /** Undefined before the first check. */
   let problems: readonly string[] | undefined;
+  let areRootsTrusted = false;
+  const clockAt = serverClock(options.nowMs, log);
   const warn = (error: unknown): void => log.warn({ error: String(error) }, 'cannot update the certificate authority');
   const run = async (): Promise<void> => {
-    const { certificates: stored, version } = await readSecret(cluster, secret);
+    const { certificates: stored, version, dateMs } = await readSecret(cluster, secret);
+    const [nowMs, wereTrusted] = [clockAt(dateMs), areRootsTrusted];
     let certificates = stored;
+    areRootsTrusted = false; // also if this run fails
     if (await elector.renew()) {
-      const isNextTrusted = problems?.length === 0;
-      certificates = await performSteps(stored, isNextTrusted, options);
+      certificates = await performSteps(stored, wereTrusted, { ...options, nowMs });
       if (certificates !== stored)
         await writeSecret(cluster, secret, { certificates, version }).catch((error: unknown) => {
           // The stored certificate is usually valid for days, so the leader still serves it and keeps its roots trusted.
@@ -67,6 +71,7 @@ export function startAuthority(options: AuthorityOptions): OwnAuthority {
           certificates = stored;
         });
       problems = await writeRoots(certificates, problems, { ...options, active, isSettled: await isSettled() });
+      areRootsTrusted = problems.length === 0;
     } else {
       problems = undefined;
       // After a new install, the Secret is valid but the configurations are new, and the old leader's Lease has not expired yet.
@@ -106,18 +111,18 @@ async function writeRoots(
 
 async function performSteps(
   current: Certificates,
-  isNextTrusted: boolean,
+  areRootsTrusted: boolean,
   options: AuthorityOptions,
 ): Promise<Certificates> {
   const { policy, nowMs, log } = options;
   let certificates = current;
-  let isTrusted = isNextTrusted;
+  let isTrusted = areRootsTrusted;
   for (;;) {
     const step = nextStep(authorityOf(certificates, isTrusted, options), policy, nowMs());
     if (step === undefined) return certificates;
     log.info({ step }, 'updating the certificate authority');
     certificates = await perform(certificates, step, options);
-    isTrusted = isTrusted && step !== 'make-next';
+    isTrusted = isTrusted && step !== 'make-next' && step !== 'make-root';
   }
 }
 
@@ -128,6 +133,7 @@ async function perform(certificates: Certificates, step: Step, options: Authorit
     case 'make-root':
       return {
         ...(previous && { previous }),
+        ...(leaf && { leaf }),
         root: await newAuthority({ nowMs: nowMs(), lifetimeMs: policy.rootLifeMs }),
       };
     case 'make-next':
@@ -150,14 +156,14 @@ function dnsNames({ service, namespace }: AuthorityOptions): readonly string[] {
   return [`${service}.${namespace}.svc`, `${service}.${namespace}.svc.cluster.local`, `${service}.${namespace}`];
 }
 
-function authorityOf(certificates: Certificates, isNextTrusted: boolean, options: AuthorityOptions): Authority {
+function authorityOf(certificates: Certificates, areRootsTrusted: boolean, options: AuthorityOptions): Authority {
   const { root, next, previous, leaf } = certificates;
   return {
     ...(root && { root: validity(root) }),
     ...(next && { next: validity(next) }),
     ...(previous && { previous: validity(previous) }),
     ...(leaf && { leaf: leafOf(leaf, certificates, options) }),
-    isNextTrusted,
+    areRootsTrusted,
   };
 }
 

@@ -5,51 +5,62 @@ import { type Authority, nextStep, type Policy, type Step } from './plan.ts';
 const policy: Policy = { rootLifeMs: 900, leafLifeMs: 90, settleMs: 10 };
 const root = { fromMs: 0, untilMs: 900 };
 const leaf = { fromMs: 0, untilMs: 90, signedBy: 'root', hasAllNames: true } as const;
-const isNextTrusted = true;
+const areRootsTrusted = true;
 
 const rows: readonly (readonly [name: string, authority: Authority, nowMs: number, step: Step | undefined])[] = [
-  ['no certificates', { isNextTrusted }, 0, 'make-root'],
-  ['only a root', { root, isNextTrusted }, 0, 'issue-leaf'],
-  ['a root and a leaf', { root, leaf, isNextTrusted }, 59, undefined],
-  ['a leaf after two thirds of its lifetime', { root, leaf, isNextTrusted }, 60, 'issue-leaf'],
-  ['a leaf without all names', { root, leaf: { ...leaf, hasAllNames: false }, isNextTrusted }, 1, 'issue-leaf'],
-  ['a leaf of an unknown root', { root, leaf: { ...leaf, signedBy: 'unknown' }, isNextTrusted }, 1, 'issue-leaf'],
+  ['no certificates', { areRootsTrusted }, 0, 'make-root'],
+  ['only a root', { root, areRootsTrusted }, 0, 'issue-leaf'],
+  ['a root and a leaf', { root, leaf, areRootsTrusted }, 59, undefined],
+  ['a leaf after two thirds of its lifetime', { root, leaf, areRootsTrusted }, 60, 'issue-leaf'],
+  ['a leaf without all names', { root, leaf: { ...leaf, hasAllNames: false }, areRootsTrusted }, 1, 'issue-leaf'],
+  ['a leaf of an unknown root', { root, leaf: { ...leaf, signedBy: 'unknown' }, areRootsTrusted }, 1, 'issue-leaf'],
   [
     'a root after two thirds of its lifetime',
-    { root, leaf: { ...leaf, fromMs: 590, untilMs: 680 }, isNextTrusted },
+    { root, leaf: { ...leaf, fromMs: 590, untilMs: 680 }, areRootsTrusted },
     600,
     'make-next',
   ],
   [
     'a next root that not all configurations contain',
-    { root, next: { fromMs: 600, untilMs: 1500 }, leaf: { ...leaf, fromMs: 590, untilMs: 680 }, isNextTrusted: false },
+    {
+      root,
+      next: { fromMs: 600, untilMs: 1500 },
+      leaf: { ...leaf, fromMs: 590, untilMs: 680 },
+      areRootsTrusted: false,
+    },
     640,
     undefined,
   ],
   [
     'a next root before the settle time',
-    { root, next: { fromMs: 600, untilMs: 1500 }, leaf: { ...leaf, fromMs: 590, untilMs: 680 }, isNextTrusted },
+    { root, next: { fromMs: 600, untilMs: 1500 }, leaf: { ...leaf, fromMs: 590, untilMs: 680 }, areRootsTrusted },
     609,
     undefined,
   ],
   [
     'a next root after the settle time',
-    { root, next: { fromMs: 600, untilMs: 1500 }, leaf: { ...leaf, fromMs: 590, untilMs: 680 }, isNextTrusted },
+    { root, next: { fromMs: 600, untilMs: 1500 }, leaf: { ...leaf, fromMs: 590, untilMs: 680 }, areRootsTrusted },
     610,
     'promote-next',
   ],
   [
     'a leaf of the previous root',
-    { root, previous: root, leaf: { ...leaf, signedBy: 'previous' }, isNextTrusted },
+    { root, previous: root, leaf: { ...leaf, signedBy: 'previous' }, areRootsTrusted },
     1,
     'issue-leaf',
   ],
-  ['a previous root before the settle time', { root, previous: root, leaf, isNextTrusted }, 9, undefined],
-  ['a previous root after the settle time', { root, previous: root, leaf, isNextTrusted }, 10, 'drop-previous'],
-  ['an expired root', { root, leaf, isNextTrusted }, 900, 'make-root'],
+  [
+    'a leaf of the previous root, while some configurations lack the root',
+    { root, previous: root, leaf: { ...leaf, signedBy: 'previous' }, areRootsTrusted: false },
+    59,
+    undefined,
+  ],
+  ['a previous root before the settle time', { root, previous: root, leaf, areRootsTrusted }, 9, undefined],
+  ['a previous root after the settle time', { root, previous: root, leaf, areRootsTrusted }, 10, 'drop-previous'],
+  ['an expired root', { root, leaf, areRootsTrusted }, 900, 'make-root'],
   [
     'an expired root and a next one that some configurations contain',
-    { root, next: { fromMs: 600, untilMs: 1500 }, leaf, isNextTrusted: false },
+    { root, next: { fromMs: 600, untilMs: 1500 }, leaf, areRootsTrusted: false },
     900,
     'promote-next',
   ],
@@ -59,7 +70,7 @@ const rows: readonly (readonly [name: string, authority: Authority, nowMs: numbe
       root,
       next: { fromMs: 600, untilMs: 1500 },
       leaf: { ...leaf, fromMs: 889, untilMs: 900 },
-      isNextTrusted: false,
+      areRootsTrusted: false,
     },
     890,
     'promote-next',
@@ -67,14 +78,14 @@ const rows: readonly (readonly [name: string, authority: Authority, nowMs: numbe
   // The clock was ahead when they were created.
   [
     'a leaf from the future',
-    { root, leaf: { ...leaf, fromMs: 400_000, untilMs: 400_090 }, isNextTrusted },
+    { root, leaf: { ...leaf, fromMs: 400_000, untilMs: 400_090 }, areRootsTrusted },
     1,
     'issue-leaf',
   ],
-  ['a root from the future', { root: { fromMs: 400_000, untilMs: 400_900 }, leaf, isNextTrusted }, 1, 'make-root'],
+  ['a root from the future', { root: { fromMs: 400_000, untilMs: 400_900 }, leaf, areRootsTrusted }, 1, 'make-root'],
   [
     'a next root from the future',
-    { root, next: { fromMs: 400_000, untilMs: 400_900 }, leaf, isNextTrusted },
+    { root, next: { fromMs: 400_000, untilMs: 400_900 }, leaf, areRootsTrusted },
     1,
     'make-next',
   ],
@@ -83,7 +94,7 @@ for (const [name, authority, nowMs, step] of rows)
   test(`${name}: ${step}`, () => assert.equal(nextStep(authority, policy, nowMs), step));
 
 test('over many roots, clients accept the served leaf, even if client and server are a settle time behind', () => {
-  let authority: Authority = { isNextTrusted: true };
+  let authority: Authority = { areRootsTrusted: true };
   const trusted: { readonly atMs: number; readonly roots: ReadonlySet<number> }[] = [];
   const served: { readonly atMs: number; readonly by: number }[] = [];
   let rootsMade = 0;
@@ -108,7 +119,7 @@ test('over many roots, clients accept the served leaf, even if client and server
 });
 
 function perform(
-  { root: current, next, previous, leaf: lastLeaf, isNextTrusted: isTrusted }: Authority,
+  { root: current, next, previous, leaf: lastLeaf, areRootsTrusted: isTrusted }: Authority,
   step: Step,
   nowMs: number,
 ): Authority {
@@ -118,16 +129,16 @@ function perform(
     ...(next && { next }),
     ...(previous && { previous }),
     ...(lastLeaf && { leaf: lastLeaf }),
-    isNextTrusted: isTrusted,
+    areRootsTrusted: isTrusted,
   };
   switch (step) {
     case 'make-root':
-      return { root: validity, isNextTrusted: true };
+      return { root: validity, areRootsTrusted: true };
     case 'make-next':
       return { ...parts, next: validity };
     case 'promote-next': {
       assert.ok(next !== undefined && current !== undefined && lastLeaf !== undefined);
-      return { root: next, previous: current, leaf: { ...lastLeaf, signedBy: 'previous' }, isNextTrusted: true };
+      return { root: next, previous: current, leaf: { ...lastLeaf, signedBy: 'previous' }, areRootsTrusted: true };
     }
     case 'issue-leaf':
       return {
@@ -139,7 +150,7 @@ function perform(
         ...(current && { root: current }),
         ...(next && { next }),
         ...(lastLeaf && { leaf: lastLeaf }),
-        isNextTrusted: isTrusted,
+        areRootsTrusted: isTrusted,
       };
   }
 }

@@ -5,7 +5,8 @@
 //                                    ▲                                               │
 //                                    └───────────────────────────────────────────────┘
 //
-// - issue-leaf: there is no leaf of the current root, or two thirds of its lifetime are over
+// - issue-leaf: there is no leaf of the current root, or two thirds of its lifetime are over. A leaf of `previous`
+//   stays until then if some configurations lack `root`
 // - make-next: two thirds of the root's lifetime are over
 // - promote-next: all configurations contain `next`, for `settleMs`, or `root` is about to expire: then at least some
 //   contain it. It becomes `root`, and `root` becomes `previous`
@@ -30,8 +31,8 @@ export interface Authority {
   /** The former root. It no longer signs leaves. */
   readonly previous?: Validity;
   readonly leaf?: Validity & { readonly signedBy: 'root' | 'previous' | 'unknown'; readonly hasAllNames: boolean };
-  /** Whether all webhook configurations contain `next`. */
-  readonly isNextTrusted: boolean;
+  /** Whether all webhook configurations contain `root` and `next`. */
+  readonly areRootsTrusted: boolean;
 }
 
 export interface Policy {
@@ -47,14 +48,15 @@ export const defaultPolicy: Policy = { rootLifeMs: 365 * dayMs, leafLifeMs: 14 *
 
 /** The next step; undefined if there is nothing to do. */
 export function nextStep(authority: Authority, policy: Policy, nowMs: number): Step | undefined {
-  const { root, next, previous, leaf, isNextTrusted } = authority;
+  const { root, next, previous, leaf, areRootsTrusted } = authority;
   if (!isValid(root, nowMs)) return isValid(next, nowMs) ? 'promote-next' : 'make-root';
-  const isUsable = leaf !== undefined && leaf.signedBy === 'root' && leaf.hasAllNames && !isFuture(leaf, nowMs);
+  const isUsable = leaf !== undefined && leaf.signedBy !== 'unknown' && leaf.hasAllNames && !isFuture(leaf, nowMs);
   if (!isUsable || isDue(leaf, nowMs)) return 'issue-leaf';
+  if (leaf.signedBy === 'previous') return areRootsTrusted ? 'issue-leaf' : undefined;
   if (next !== undefined && isFuture(next, nowMs)) return 'make-next';
   if (next === undefined) {
     if (isDue(root, nowMs)) return 'make-next';
-  } else if ((isNextTrusted || nowMs >= root.untilMs - policy.settleMs) && nowMs - next.fromMs >= policy.settleMs)
+  } else if ((areRootsTrusted || nowMs >= root.untilMs - policy.settleMs) && nowMs - next.fromMs >= policy.settleMs)
     return 'promote-next';
   if (previous !== undefined && nowMs - leaf.fromMs >= policy.settleMs) return 'drop-previous';
   return undefined;
