@@ -33,6 +33,7 @@ test('a throttled list of endpoints is repeated, and a failed one is an error', 
     body: { items: path.includes('webhook') ? [takenOver('down')] : [] },
   });
   assert.deepEqual(await readSilentRevisions({ send }), ['down']);
+  assert.deepEqual(await readSilentRevisions({ send }, 'other'), []);
   await assert.rejects(readSilentRevisions({ send }), /endpointslices.*: HTTP 500$/);
 });
 

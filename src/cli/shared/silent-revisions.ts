@@ -7,14 +7,18 @@ import { configurationsOf } from './cluster-objects.ts';
 import { noneIfForbidden } from './list-objects.ts';
 import { withFailures } from './send-request.ts';
 
-/** Checks each injector for a ready pod, and after `take-over` also istiod. Empty if the account may not read that. */
-export async function readSilentRevisions(cluster: ApiServer): Promise<readonly string[]> {
+/**
+ * Checks each injector for a ready pod, and after `take-over` also istiod. Empty if the account may not read that.
+ * @param only default: all revisions
+ */
+export async function readSilentRevisions(cluster: ApiServer, only?: string): Promise<readonly string[]> {
   const found = (await configurationsOf(cluster).catch(noneIfForbidden)).map(async (configuration) => {
     const { metadata, webhooks = [] } = configuration;
     const takenOver = metadata.annotations?.[savedSelectorsAnnotation] && metadata.labels?.[revisionKey];
     const revision = injectorsOf([configuration])[0]?.revision ?? takenOver;
     const service = webhooks[0]?.clientConfig?.service as Service | undefined;
-    return revision && service && (await readEndpoints(withFailures(cluster), service)).isSilent ? [revision] : [];
+    if (!revision || service === undefined || revision !== (only ?? revision)) return [];
+    return (await readEndpoints(withFailures(cluster), service)).isSilent ? [revision] : [];
   });
   return (await Promise.all(found)).flat();
 }
