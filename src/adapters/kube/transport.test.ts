@@ -40,6 +40,18 @@ test('a GET is repeated for each kept connection that the server has closed', as
   assert.deepEqual(requestsByConnection(), [2, 2, 1]);
 });
 
+test('a response has the time of the server if the request asks for it', async (context) => {
+  const client = await clientOf(
+    (_, response) => response.setHeader('date', new Date(5000).toUTCString()).end('{}'),
+    context,
+  );
+  const answers = [await client.send({ ...get, readsDate: true }), await client.send(get)];
+  assert.deepEqual(
+    answers.map(({ dateMs }) => dateMs),
+    [5000, undefined],
+  );
+});
+
 test('a watch is repeated if the server has closed the kept connection', async (context) => {
   const { client } = await closingAfter(1, context);
   await client.send(get);

@@ -10,6 +10,7 @@ import {
   type Validity,
 } from '../../core/admission/authority/index.ts';
 import { clockSkewMs } from '../../core/std/duration.ts';
+import { withoutUndefined } from '../../core/std/json.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
 import { issue, newAuthority } from './authority.ts';
@@ -57,10 +58,11 @@ export function startAuthority(options: AuthorityOptions): OwnAuthority {
   const clockAt = serverClock(options.nowMs, log);
   const warn = (error: unknown): void => log.warn({ error: String(error) }, 'cannot update the certificate authority');
   const run = async (): Promise<void> => {
-    const { certificates: stored, version, dateMs } = await readSecret(cluster, secret);
-    const [nowMs, wereTrusted] = [clockAt(dateMs), areRootsTrusted];
-    let certificates = stored;
+    const wereTrusted = areRootsTrusted;
     areRootsTrusted = false; // also if this run fails
+    const { certificates: stored, version, dateMs } = await readSecret(cluster, secret);
+    const nowMs = clockAt(dateMs);
+    let certificates = stored;
     if (await elector.renew()) {
       certificates = await performSteps(stored, wereTrusted, { ...options, nowMs });
       if (certificates !== stored)
@@ -132,14 +134,13 @@ async function perform(certificates: Certificates, step: Step, options: Authorit
   switch (step) {
     case 'make-root':
       return {
-        ...(previous && { previous }),
-        ...(leaf && { leaf }),
+        ...withoutUndefined({ previous, leaf }),
         root: await newAuthority({ nowMs: nowMs(), lifetimeMs: policy.rootLifeMs }),
       };
     case 'make-next':
       return { ...certificates, next: await newAuthority({ nowMs: nowMs(), lifetimeMs: policy.rootLifeMs }) };
     case 'promote-next':
-      return { ...(next && { root: next }), ...(root && { previous: root }), ...(leaf && { leaf }) };
+      return withoutUndefined({ root: next, previous: root ?? previous, leaf });
     case 'issue-leaf':
       if (root === undefined) return certificates;
       return {
@@ -147,7 +148,7 @@ async function perform(certificates: Certificates, step: Step, options: Authorit
         leaf: await issue(root, dnsNames(options), { nowMs: nowMs(), lifetimeMs: policy.leafLifeMs }),
       };
     case 'drop-previous':
-      return { ...(root && { root }), ...(next && { next }), ...(leaf && { leaf }) };
+      return withoutUndefined({ root, next, leaf });
   }
 }
 

@@ -11,7 +11,7 @@ export function serverClock(nowMs: () => number, log: Log): (dateMs: number | un
     const differenceMs = dateMs === undefined ? offsetMs : dateMs - nowMs();
     const isWrong = Math.abs(differenceMs) > toleranceMs;
     if (isWrong && offsetMs === 0)
-      log.warn({ differenceMs }, "the node's clock differs from the API server's, so certificates use that one");
+      log.warn({ differenceMs }, "the node's clock seems wrong, so certificates use the API server's time");
     offsetMs = isWrong ? differenceMs : 0;
     return () => nowMs() + offsetMs;
   };

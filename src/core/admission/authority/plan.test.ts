@@ -52,8 +52,14 @@ const rows: readonly (readonly [name: string, authority: Authority, nowMs: numbe
   [
     'a leaf of the previous root, while some configurations lack the root',
     { root, previous: root, leaf: { ...leaf, signedBy: 'previous' }, areRootsTrusted: false },
-    59,
+    9,
     undefined,
+  ],
+  [
+    'a leaf of the previous root after the settle time',
+    { root, previous: root, leaf: { ...leaf, signedBy: 'previous' }, areRootsTrusted: false },
+    10,
+    'issue-leaf',
   ],
   ['a previous root before the settle time', { root, previous: root, leaf, areRootsTrusted }, 9, undefined],
   ['a previous root after the settle time', { root, previous: root, leaf, areRootsTrusted }, 10, 'drop-previous'],

@@ -6,7 +6,7 @@
 //                                    └───────────────────────────────────────────────┘
 //
 // - issue-leaf: there is no leaf of the current root, or two thirds of its lifetime are over. A leaf of `previous`
-//   stays until then if some configurations lack `root`
+//   stays until all configurations contain `root`, but at most for `settleMs`, because its key may have leaked
 // - make-next: two thirds of the root's lifetime are over
 // - promote-next: all configurations contain `next`, for `settleMs`, or `root` is about to expire: then at least some
 //   contain it. It becomes `root`, and `root` becomes `previous`
@@ -52,7 +52,8 @@ export function nextStep(authority: Authority, policy: Policy, nowMs: number): S
   if (!isValid(root, nowMs)) return isValid(next, nowMs) ? 'promote-next' : 'make-root';
   const isUsable = leaf !== undefined && leaf.signedBy !== 'unknown' && leaf.hasAllNames && !isFuture(leaf, nowMs);
   if (!isUsable || isDue(leaf, nowMs)) return 'issue-leaf';
-  if (leaf.signedBy === 'previous') return areRootsTrusted ? 'issue-leaf' : undefined;
+  if (leaf.signedBy === 'previous')
+    return areRootsTrusted || nowMs - root.fromMs >= policy.settleMs ? 'issue-leaf' : undefined;
   if (next !== undefined && isFuture(next, nowMs)) return 'make-next';
   if (next === undefined) {
     if (isDue(root, nowMs)) return 'make-next';
