@@ -57,6 +57,12 @@ export function startAuthority(options: AuthorityOptions): OwnAuthority {
   let areRootsTrusted = false;
   const clockAt = serverClock(options.nowMs, log);
   const warn = (error: unknown): void => log.warn({ error: String(error) }, 'cannot update the certificate authority');
+  /** The stored certificate is usually valid for days, so the leader still serves it and keeps its roots trusted. */
+  const keep = (stored: Certificates, error: unknown): Certificates => {
+    if (stored.leaf === undefined || stored.root === undefined) throw error;
+    warn(error);
+    return stored;
+  };
   const run = async (): Promise<void> => {
     const wereTrusted = areRootsTrusted;
     areRootsTrusted = false; // also if this run fails
@@ -67,10 +73,7 @@ export function startAuthority(options: AuthorityOptions): OwnAuthority {
       certificates = await performSteps(stored, wereTrusted, { ...options, nowMs });
       if (certificates !== stored)
         await writeSecret(cluster, secret, { certificates, version }).catch((error: unknown) => {
-          // The stored certificate is usually valid for days, so the leader still serves it and keeps its roots trusted.
-          if (stored.leaf === undefined || stored.root === undefined) throw error;
-          warn(error);
-          certificates = stored;
+          certificates = keep(stored, error);
         });
       problems = await writeRoots(certificates, problems, { ...options, active, isSettled: await isSettled() });
       areRootsTrusted = problems.length === 0;

@@ -1,5 +1,4 @@
 // Reads everything that `fairway doctor` checks from a cluster.
-
 import { X509Certificate } from 'node:crypto';
 import { readEndpoints } from '../../apps/shared/service-endpoints.ts';
 import {

@@ -1,6 +1,5 @@
 // Checks whether each webhook's caBundle matches the certificate that its server presents. Fairway's own webhooks are also compared with the Secret of
 // their certificate authority. A server that cannot be reached from here is not an error.
-
 import { X509Certificate } from 'node:crypto';
 import { readEndpoints, type Service } from '../../apps/shared/service-endpoints.ts';
 import type { Configuration, Trust } from '../../core/admission/injectors/index.ts';

@@ -1,5 +1,4 @@
 // Reads the pod template of a controller, because a running pod does not show what its template had.
-
 import { watchedTypes } from '../../core/rollout/reach/index.ts';
 import { asObject, valueAt } from '../../core/std/json.ts';
 import { kindTable, listPath, type ownerOf, type Reader, templatePath } from '../../core/workload/index.ts';
