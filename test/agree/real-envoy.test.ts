@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Improvement, improvements } from '../../src/core/sidecar/proxy/index.ts';
+import { crashEnvoy } from '../envoy/crash.ts';
 import { until } from '../envoy/scene.ts';
 import type { AgentVariant } from './agent-scene.ts';
 import { failRenewal } from './failed-renewal.ts';
@@ -177,7 +178,7 @@ const trials: readonly Trial[] = [
     what: 'Envoy crashes',
     options: {},
     observe: async (running) => {
-      process.kill(envoyOf(running), 'SIGSEGV');
+      crashEnvoy(envoyOf(running));
       const end = await theEnd(running);
       const terminationLog = existsSync(join(running.folder, 'termination-log'));
       return { ...end, terminationLog, limits: running.recorder.limits };

@@ -24,6 +24,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { buildAgent } from '../../scripts/build-agent.ts';
 import { version } from '../../src/cli/shared/version.ts';
+import { crashEnvoy } from './crash.ts';
 import { startLoad } from './load.ts';
 import { furtherGoalMb, goalMb, measureAgent } from './measure.ts';
 import { freePorts, startScene, timeLimit, until, waitUntilReady } from './scene.ts';
@@ -94,7 +95,7 @@ test(
   async (t) => {
     const crashed = await startScene(t, { agent: built });
     await waitUntilReady(crashed);
-    process.kill(crashed.envoyPid(), 'SIGSEGV');
+    crashEnvoy(crashed.envoyPid());
     assert.equal((await crashed.agent.ended).code, 139);
     const killed = await startScene(t, { agent: built });
     await waitUntilReady(killed);

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { nodeProcesses } from '../../src/adapters/node/processes.ts';
 import { writeListeners } from './bootstrap.ts';
+import { crashEnvoy } from './crash.ts';
 import { getOnce, startLoad } from './load.ts';
 import { envoyVersions } from './parts.ts';
 import { runConcurrently } from './run-concurrently.ts';
@@ -52,7 +53,7 @@ test('`wait` times out if the proxy never gets its configuration', timeLimit, as
 test('if Envoy crashes, the agent exits with 128 + signal and writes the termination message', timeLimit, async (t) => {
   const scene = await startScene(t);
   await waitUntilReady(scene);
-  process.kill(scene.envoyPid(), 'SIGSEGV');
+  crashEnvoy(scene.envoyPid());
   const { code } = await scene.agent.ended;
   assert.equal(code, 139);
   assert.match(
