@@ -1,10 +1,10 @@
-// The clock for certificates. API servers judge them, so one node with a wrong clock must not date them for all replicas.
+// The clock for certificates. API servers check a certificate against their own time, so a node's wrong clock must not set its dates.
 import type { Log } from '../../ports/log.ts';
 
 /** The header Date has whole seconds, and a response can be slow. */
 const toleranceMs = 60_000;
 
-/** The function takes the API server's present time, and returns a clock: the own one, unless the two differ by more than a minute. */
+/** Call the result with the API server's time to get a clock. That is the node's clock, corrected if it is wrong by more than a minute. */
 export function serverClock(nowMs: () => number, log: Log): (dateMs: number | undefined) => () => number {
   let offsetMs = 0;
   return (dateMs) => {

@@ -70,7 +70,7 @@ for (const [what, routes, kind, victim, silentPolls = 0] of [
     if (outcome.kind === 'failed') assert.match(outcome.because, /new Envoy lacks the route http\.8080/);
   });
 
-test('a replacement that has begun outlasts failed requests, and never takes a defective pod for good', async () => {
+test('a replacement that has begun repeats failed requests, and remembers the defect of its new pod', async () => {
   const { cluster, evicted } = released();
   let nowMs = 0;
   const send: Cluster['send'] = (request) =>

@@ -81,7 +81,7 @@ export async function replacePod(dependencies: ReplaceDependencies, old: OldPod)
     if (outcome?.kind === 'done' && uncheckedBecause !== undefined) return { kind: 'done', uncheckedBecause };
     return outcome ?? (await sleep(pollMs).then(() => undefined));
   };
-  // Only a replacement that has begun is worth waiting for: its new pod serves unchecked.
+  // An error in the first step of a new replacement ends the call. Later steps are repeated, because the new pod serves unchecked.
   const first = to === undefined ? undefined : await step();
   return first ?? (await patiently(step, nowMs, () => sleep(pollMs)));
 }

@@ -6,6 +6,8 @@ import type { ApiServer, ClusterRequest, ClusterResponse } from '../../ports/clu
 
 const mostRetries = 10;
 
+const isBusyOrFailing = ({ status }: ClusterResponse): boolean => status === 429 || status >= 500;
+
 /**
  * Sends a request again if the server is overloaded and names a time to wait (Retry-After). The rule and the limit are those of client-go
  * (rest/with_retry.go).
@@ -13,8 +15,8 @@ const mostRetries = 10;
 export async function sendRequest(cluster: ApiServer, request: ClusterRequest): Promise<ClusterResponse> {
   for (let retries = 0; ; retries++) {
     const response = await cluster.send(request);
-    const { status, retryAfterMs } = response;
-    if ((status !== 429 && status < 500) || retryAfterMs === undefined || retries === mostRetries) return response;
+    const { retryAfterMs } = response;
+    if (!isBusyOrFailing(response) || retryAfterMs === undefined || retries === mostRetries) return response;
     await sleep(retryAfterMs);
   }
 }
@@ -25,13 +27,13 @@ export function withRetries<T extends ApiServer>(cluster: T): T {
 }
 
 /**
- * For a check that is skipped if the account may not read its objects. A failure of the server must not skip it too.
- * Its `send` repeats throttled requests, and throws a TransientError for a last status of 429 or 5xx.
+ * Like `withRetries`, but `send` throws a TransientError if the last status is 429 or 5xx.
+ * Use it for a check that is skipped after a 403, so that a failure of the server does not skip it too.
  */
 export function withFailures(cluster: ApiServer): ApiServer {
   const send: ApiServer['send'] = async (request) => {
     const response = await sendRequest(cluster, request);
-    if (response.status !== 429 && response.status < 500) return response;
+    if (!isBusyOrFailing(response)) return response;
     const parts = [
       `${request.method} ${request.path}`,
       `HTTP ${response.status}`,

@@ -9,7 +9,7 @@ import { withFailures } from './send-request.ts';
 
 /**
  * Checks each injector for a ready pod, and after `take-over` also istiod. Empty if the account may not read that.
- * @param only default: all revisions
+ * @param only the revision to check; without it, all are checked
  */
 export async function readSilentRevisions(cluster: ApiServer, only?: string): Promise<readonly string[]> {
   const found = (await configurationsOf(cluster).catch(noneIfForbidden)).map(async (configuration) => {
@@ -17,7 +17,7 @@ export async function readSilentRevisions(cluster: ApiServer, only?: string): Pr
     const takenOver = metadata.annotations?.[savedSelectorsAnnotation] && metadata.labels?.[revisionKey];
     const revision = injectorsOf([configuration])[0]?.revision ?? takenOver;
     const service = webhooks[0]?.clientConfig?.service as Service | undefined;
-    if (!revision || service === undefined || revision !== (only ?? revision)) return [];
+    if (!revision || service === undefined || (only !== undefined && revision !== only)) return [];
     return (await readEndpoints(withFailures(cluster), service)).isSilent ? [revision] : [];
   });
   return (await Promise.all(found)).flat();

@@ -59,7 +59,7 @@ for (const [what, failing, expected] of [
   ['in all namespaces', /b-2.*spire/, 'warning'],
   ['for the present revision', /a-1.*spire/, 'warning'],
 ] as const)
-  test(`a rejected template is not taken for accepted if the API server fails ${what}`, async () => {
+  test(`a rejected template does not count as accepted if the API server fails ${what}`, async () => {
     const send: ApiServer['send'] = async ({ path, body }) => {
       const text = path + JSON.stringify(body);
       if (failing.test(text)) return { status: 500, body: { message: 'etcdserver: leader changed' } };

@@ -92,7 +92,10 @@ function awaitReplacement(observed: Remaining, record: Replacement, nowMs: numbe
 /** The usual limit for the difference between the clocks of the mover and the API server. */
 const skewMs = 30_000;
 
-/** `newestMs` needs no clock of the mover. `since` also finds a pod that was created in the same second as the newest one. */
+/**
+ * A pod is new if it was created after `newestMs`, whatever the mover's clock says. Creation times have only whole seconds, so a pod
+ * that was created around `since` or later counts too.
+ */
 function newPodsOf({ set, replicas }: Remaining, { since, newestMs = Infinity }: Replacement): readonly Pod[] {
   if (set === undefined || replicas === undefined) return [];
   const earliestMs = Math.min(newestMs + 1, (parseRfc3339(since) ?? 0) - skewMs);

@@ -56,7 +56,8 @@ export function stopIfWaiting(facts: HandoverFacts, clock: Clock): Step | undefi
 export function retireUnneeded(facts: HandoverFacts, clock: Clock): Step | undefined {
   const started = facts.bridges.filter(({ isWaiting }) => isWaiting !== true);
   const step = retireAll(started, clock);
-  if (step !== undefined || (started.length === facts.bridges.length && !mayRepeatPull(facts, clock))) return step;
+  const mayStartLate = started.length < facts.bridges.length || mayRepeatPull(facts, clock);
+  if (step !== undefined || !mayStartLate) return step;
   if (!clock.began.has('forbid-start')) return { kind: 'forbid-start' };
   return isWithin('forbid-start', clock.policy.pullMs, clock) ? waitingLong : { ...stillWaiting, hasArrived: true };
 }

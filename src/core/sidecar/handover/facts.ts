@@ -54,7 +54,7 @@ export interface HandoverFacts {
   readonly failure?: string | undefined;
   /** Set while the pod's own proxy is ready and the pod is not. `missing`: the move still waits for it. `lost`: the time is over. */
   readonly readiness?: 'missing' | 'lost' | undefined;
-  /** Set while the pull of any bridge has failed: how long the kubelet has reported the same about those pulls. */
+  /** How long the kubelet's report about failed pulls of bridges has not changed. Undefined if no pull has failed. */
   readonly failedPullMs?: number | undefined;
 }
 

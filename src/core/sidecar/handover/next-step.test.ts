@@ -268,7 +268,7 @@ test('a pod keeps its record if its own proxy has recovered and its bridge can s
   assert.partialDeepStrictEqual(step, { kind: 'stopped', isWaiting: true });
 });
 
-test('a move fails with the error of its pull if the pod has restarted its own proxy since', () => {
+test('after a restart of the old proxy, a move with a failed pull fails at once', () => {
   const { own } = podWithOldProxy();
   const bridge = { ...own, name: 'fairway-proxy-1', isNew: true, isReady: false, isWaiting: true };
   const facts = { own, bridges: [{ ...bridge, problem: 'ErrImagePull' }], failedPullMs: 60_000 };
