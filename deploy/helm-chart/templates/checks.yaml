@@ -101,3 +101,20 @@
 {{- end }}
 {{- end }}
 {{- end }}
+{{- /* Helm deletes only objects of the last deployed release. New replicas would wait for the removal of this injector forever. */}}
+{{- range $all }}
+{{- $revision := trimPrefix "istio-fairway-inject-" .metadata.name }}
+{{- $first := dig "annotations" "fairway.dev/first-release" 0 .metadata | int }}
+{{- if and $first (not (has $revision $.Values.inject)) (eq (dig "annotations" "meta.helm.sh/release-name" "" .metadata) $.Release.Name) }}
+{{- $deployed := 0 }}
+{{- range (lookup "v1" "Secret" $.Release.Namespace "").items }}
+{{- $labels := default dict .metadata.labels }}
+{{- if and (eq (get $labels "name") $.Release.Name) (eq (get $labels "status") "deployed") }}
+{{- $deployed = max $deployed (get $labels "version") }}
+{{- end }}
+{{- end }}
+{{- if and $deployed (gt $first $deployed) }}
+{{- fail (printf "a failed upgrade has added the injector of %s, and this upgrade would leave it behind: add %s to inject, or first run `helm rollback %s %d --namespace %s`" $revision $revision $.Release.Name $deployed $.Release.Namespace) }}
+{{- end }}
+{{- end }}
+{{- end }}
