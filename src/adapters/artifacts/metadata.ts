@@ -29,12 +29,7 @@ export async function currentTargets(place: Place, trust: Trust): Promise<Readon
   await rm(copy, { recursive: true, force: true });
   await mkdir(copy, { recursive: true });
   try {
-    const updater = await updaterIn(copy, trust, fetcherOf(place));
-    try {
-      await updater.refresh();
-    } finally {
-      for (const name of await readdir(copy)) await rename(join(copy, name), join(trust.folder, name));
-    }
+    await refresh(place, trust, copy);
     const verified = JSON.parse(await readFile(join(trust.folder, 'targets.json'), 'utf8'));
     return Metadata.fromJSON(MetadataKind.Targets, verified).signed.targets;
   } catch (error) {
@@ -43,6 +38,23 @@ export async function currentTargets(place: Place, trust: Trust): Promise<Readon
     throw new Error(message, { cause: error });
   } finally {
     await rm(copy, { recursive: true, force: true });
+  }
+}
+
+async function refresh(place: Place, trust: Trust, copy: string): Promise<void> {
+  // tuf-js replaces the errors of some downloads by its own.
+  let accessFailure: unknown;
+  const fetcher = fetcherOf(place, (error) => {
+    if (isAccessFailure(error)) accessFailure = error;
+    throw error;
+  });
+  const updater = await updaterIn(copy, trust, fetcher);
+  try {
+    await updater.refresh();
+  } catch (error) {
+    throw accessFailure ?? error;
+  } finally {
+    for (const name of await readdir(copy)) await rename(join(copy, name), join(trust.folder, name));
   }
 }
 
@@ -82,24 +94,25 @@ async function updaterIn(copy: string, { rootFile, folder }: Trust, fetcher: Fet
   }
 }
 
-function fetcherOf(place: Place): Fetcher {
+function fetcherOf(place: Place, onError: (error: unknown) => never): Fetcher {
   return {
-    downloadBytes: async (url, maxBytes) => {
-      const name = `${metadataFolder}/${basename(url)}`;
-      const part = await place.get(name);
-      // tuf-js recognizes a missing file only by this class.
-      if (part === undefined) throw new DownloadHTTPError(`${place.name} does not have ${name}`, 404);
-      const chunks: Uint8Array[] = [];
-      let bytes = 0;
-      for await (const chunk of part.bytes) {
-        bytes += chunk.length;
-        if (bytes > maxBytes) throw new DownloadLengthMismatchError(`${name} has more than ${maxBytes} bytes`);
-        chunks.push(chunk);
-      }
-      const content = Buffer.concat(chunks);
-      if (parseObject(content.toString()) === undefined) throw new Error(`${name} is not a JSON object`);
-      return content;
-    },
+    downloadBytes: (url, maxBytes) => download(place, `${metadataFolder}/${basename(url)}`, maxBytes).catch(onError),
     downloadFile: () => Promise.reject(new Error('artifacts are downloaded by download.ts')),
   };
+}
+
+async function download(place: Place, name: string, maxBytes: number): Promise<Buffer> {
+  const part = await place.get(name);
+  // tuf-js recognizes a missing file only by this class.
+  if (part === undefined) throw new DownloadHTTPError(`${place.name} does not have ${name}`, 404);
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of part.bytes) {
+    bytes += chunk.length;
+    if (bytes > maxBytes) throw new DownloadLengthMismatchError(`${name} has more than ${maxBytes} bytes`);
+    chunks.push(chunk);
+  }
+  const content = Buffer.concat(chunks);
+  if (parseObject(content.toString()) === undefined) throw new Error(`${name} is not a JSON object`);
+  return content;
 }

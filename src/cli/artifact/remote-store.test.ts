@@ -1,7 +1,7 @@
 // Commands that write to a web server or an S3 bucket, while the server is at fault or another command writes too.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -98,6 +98,16 @@ for (const [kind, prefix] of Object.entries({ 'a web server': `${origin}/web`, '
       });
     }
 
+    for (const role of ['targets', 'online'])
+      test(`publish completes a change of the ${role} key that was interrupted`, async () => {
+        const [key] = globSync(`${role}-*.pem`, { cwd: join(cwd, 'keys') });
+        once(/PUT .*2.(?:targets|snapshot)/, answerWith(503));
+        await run(`rotate ${key}`, 69);
+        assert.match(await run(`rotate ${key}`, 2), /run `fairway artifact publish`/);
+        await run('publish');
+        await run('verify');
+      });
+
     test('a renewal with the old key during rotate online is not signed again, because a thief could have made it', async () => {
       once(/PUT .*2.root/, () => run('publish', 0, 'job'));
       await run('rotate online', 69);
@@ -113,7 +123,7 @@ for (const [kind, prefix] of Object.entries({ 'a web server': `${origin}/web`, '
     ] as const)
       test(`${fault} for a file gives exit code ${code} and its address`, async () => {
         await run(`publish ${archive}`);
-        for (const file of [/timestamp.json/, /linux-x64.tar.zst/])
+        for (const file of [/timestamp.json/, /snapshot.json/, /targets.json/, /linux-x64.tar.zst/])
           for (const line of [`publish ${archive}`, 'verify']) {
             once(file, action);
             assert.match(await run(line, code), new RegExp(`${store}/.*${file.source}`));

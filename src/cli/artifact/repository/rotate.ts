@@ -48,7 +48,7 @@ function keysCalled(root: Root, name: string): readonly Old[] {
   const found = all.filter(({ kind, id }) => name === kind || name.replace(/\.pem$/, '') === keyName(kind, id));
   if (found.length > 0) return found;
   throw new UsageError(`the store has no key ${name}`, {
-    hint: `choose root, targets, online, or one of ${all.map(({ kind, id }) => keyName(kind, id)).join(', ')}`,
+    hint: `choose root, targets, online, or one of ${all.map(({ kind, id }) => keyName(kind, id)).join(', ')}. If an interrupted \`rotate\` has already replaced it, run \`fairway artifact publish\``,
   });
 }
 
