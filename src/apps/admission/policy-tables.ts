@@ -73,8 +73,12 @@ interface State {
 }
 
 async function writeChanges(state: State, options: TableOptions): Promise<void> {
+  if (!options.elector.isLeader()) {
+    state.writtenVersion = undefined;
+    return options.metrics.policyTables.set(0);
+  }
   const version = options.version();
-  if (version === state.writtenVersion || !options.elector.isLeader()) return;
+  if (version === state.writtenVersion) return;
   const { changedMs } = state;
   state.changedMs = undefined;
   try {

@@ -165,6 +165,11 @@ test('only the leader writes, and it repeats failed writes', async () => {
     assert.equal(tables.size, 0);
     setFailing(false);
     await until('the table', () => hasRevisions({ shop: 'b-2' }));
+    const scrape = async (): Promise<string> => (await fetch(`http://127.0.0.1:${running.metricsPort}/metrics`)).text();
+    for (const count of [1, 0, 1]) {
+      isLeader = count === 1;
+      await until('the metric', async () => (await scrape()).includes(`\nfairway_admission_policy_tables ${count}\n`));
+    }
   } finally {
     await running.stop();
   }

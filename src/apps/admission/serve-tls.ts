@@ -11,16 +11,19 @@ interface Options extends Omit<ListenOptions, 'certificate'> {
   readonly pollMs: number;
   readonly metrics: Pick<Metrics, 'certificateEnd'>;
   readonly log: Log;
+  readonly nowMs: () => number;
 }
 
 /** @throws UsageError if the first certificate does not match its key */
 export async function serveTls(options: Options): Promise<Pick<Listener, 'port' | 'close'>> {
-  const { certificate: read, pollMs, metrics, log, ...rest } = options;
+  const { certificate: read, pollMs, metrics, log, nowMs, ...rest } = options;
   const first = await read();
   const listener = await listen({ ...rest, certificate: first });
+  let endMs = 0;
   const report = ({ cert }: Certificate): void => {
     const { validTo, serialNumber } = new X509Certificate(cert);
-    metrics.certificateEnd.set(Date.parse(validTo) / 1000);
+    endMs = Date.parse(validTo);
+    metrics.certificateEnd.set(endMs / 1000);
     log.info({ serialNumber, validTo }, 'certificate loaded');
   };
   report(first);
@@ -29,6 +32,7 @@ export async function serveTls(options: Options): Promise<Pick<Listener, 'port' 
     current: first,
     intervalMs: pollMs,
     onChange: (certificate) => {
+      requireNotExpired(certificate, { endMs, nowMs: nowMs() });
       listener.useCertificate(certificate);
       report(certificate);
     },
@@ -42,4 +46,10 @@ export async function serveTls(options: Options): Promise<Pick<Listener, 'port' 
       await listener.close(deadlineMs);
     },
   };
+}
+
+/** If the served certificate has expired too, the clock may be wrong, and the new one cannot be worse. */
+function requireNotExpired({ cert }: Certificate, { endMs, nowMs }: Record<'endMs' | 'nowMs', number>): void {
+  const { validTo } = new X509Certificate(cert);
+  if (Date.parse(validTo) < nowMs && nowMs < endMs) throw new Error(`the certificate expired on ${validTo}`);
 }

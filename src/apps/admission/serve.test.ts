@@ -439,7 +439,7 @@ test('requests that are not reviews are rejected, and the server keeps running',
 });
 
 test('a new certificate is used for new connections, open ones continue, and an invalid certificate is not used', async () => {
-  const { server, setCertificate, post, lines } = await start();
+  const { server, setCertificate, post, lines } = await start(undefined, undefined, { nowMs: () => lifetime.nowMs });
   const serial = async (): Promise<string> => {
     const socket: TLSSocket = connectTls({
       host: 'localhost',
@@ -467,6 +467,7 @@ test('a new certificate is used for new connections, open ones continue, and an 
     { cert: '', key: one.key },
     { cert: one.cert, key: '' },
     { cert: one.cert, key: other.key },
+    await issue(authority, ['localhost'], { ...lifetime, nowMs: lifetime.nowMs - 2 * lifetime.lifetimeMs }),
   ]) {
     const errors = (): number =>
       lines.filter(({ level, message }) => level === 'error' && message.includes('certificate')).length;

@@ -123,6 +123,7 @@ export async function serveAdmission(settings: AdmissionSettings, ports: Admissi
       onRequest: (request, response) => answerRequest(request, response, context),
       onCut: (because) => metrics.cut.inc({ because }),
       bodyMs: settings.bodyMs,
+      nowMs: ports.nowMs,
       pollMs,
       metrics,
       log,

@@ -13,8 +13,6 @@ import type { MachineState } from '../../core/progress/index.ts';
 import { holdsPath } from '../../core/rollout/hold/index.ts';
 import { namespaceOf, revisionOf } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
-import type { ApiServer } from '../../ports/cluster.ts';
-import type { Log } from '../../ports/log.ts';
 import { readRevisionDifferences } from '../shared/change/revision-differences.ts';
 import type { ClusterAccess } from '../shared/cluster-flags.ts';
 import { configurationsOf } from '../shared/cluster-objects.ts';
@@ -125,8 +123,8 @@ async function repeatDryRun(server: Server, { interval }: MoverFlags, io: Io): P
 }
 
 async function lead(server: Server, { namespace, interval: intervalMs }: MoverFlags): Promise<void> {
-  const { cluster, cloud, metrics, log, nowMs, stop } = server;
-  const elector = processElector(logged(cluster, log), { namespace, lease: 'fairway-mover' }, nowMs);
+  const { cluster, cloud, metrics, stop } = server;
+  const elector = processElector(server, { namespace, lease: 'fairway-mover' });
   await whileLeader({ ...server, ...elector }, stop, async (signal) => {
     const sleep = (ms: number) => wait(ms, undefined, { signal }).catch(() => {});
     const [send, podHttp] = [fenced(cluster.send, signal), fenced(cluster.podHttp, signal)];
@@ -152,20 +150,6 @@ function machineRecorder() {
     machineState: () => state,
     onFound: (found: MachineState): void => {
       state = { ...state, ...found };
-    },
-  };
-}
-
-/** The elector ignores failed requests, so this logs them. Usual causes are a missing namespace and missing rights. */
-function logged(cluster: ApiServer, log: Log): ApiServer {
-  return {
-    send: async (request) => {
-      const response = await cluster.send(request).catch((error: unknown) => ({ status: 503, body: String(error) }));
-      const isExpected = response.status < 300 || response.status === (request.method === 'GET' ? 404 : 409);
-      const hint =
-        response.status === 404 ? 'create the namespace of the Lease, or name another one with --namespace' : undefined;
-      if (!isExpected) log.error({ answer: response.body, hint }, 'cannot use the Lease');
-      return response;
     },
   };
 }

@@ -131,7 +131,7 @@ async function connectTo(flags: ServeFlags, io: Io, log: Log): Promise<Connectio
 
 async function runPolicy(flags: ServeFlags, { rules, connection, io, serving }: Wiring<Connection>): Promise<void> {
   const { log } = rules;
-  const elector = electorOf(flags, { cluster: connection, nowMs: io.nowMs });
+  const elector = electorOf(flags, { cluster: connection, nowMs: io.nowMs, log });
   const settings = { metrics: address(flags.metrics, '--metrics'), pollMs, schedule: tableSchedule };
   const running = await servePolicy(settings, { ...rules, cluster: connection, elector });
   log.info({ metricsPort: running.metricsPort, cluster: connection.address }, 'serving');
@@ -222,12 +222,8 @@ function withClientCa(read: () => Promise<Certificate>, { clientCa }: ServeFlags
 }
 
 /** One Lease for everything that only one replica may write. */
-function electorOf(flags: ServeFlags, services: Pick<AuthorityOptions, 'cluster' | 'nowMs'>): LeaderElector {
-  return processElector(
-    services.cluster,
-    { namespace: flags.namespace, lease: leaseNames[flags.mode] },
-    services.nowMs,
-  );
+function electorOf(flags: ServeFlags, services: Pick<AuthorityOptions, 'cluster' | 'nowMs' | 'log'>): LeaderElector {
+  return processElector(services, { namespace: flags.namespace, lease: leaseNames[flags.mode] });
 }
 
 function authorityOptions(
