@@ -5,6 +5,7 @@ import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { basicLogin, hasUnclearHost } from '../../core/std/basic-login.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
+import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
 import { trustMachineRoots } from '../node/machine-roots.ts';
 
 export interface Place {
@@ -87,7 +88,7 @@ function webPlace(base: URL, limits: Limits): Place {
 
 /** A TransientError if the same request can succeed later, else a UsageError with the details. */
 export function statusFailure(status: number, message: string, details: { readonly hint?: string } = {}): Error {
-  const isTransient = status === 408 || status === 429 || status >= 500;
+  const isTransient = status === 408 || isBusyOrFailing(status);
   return isTransient ? new TransientError(message) : new UsageError(message, details);
 }
 

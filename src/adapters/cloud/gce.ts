@@ -1,6 +1,8 @@
 // The instances of one project of Google Compute Engine. Their tags are metadata attributes. Source: the REST reference of Compute Engine v1.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TransientError } from '../../core/std/errors.ts';
+import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
 import { type CloudMachine, type Tags, tagKeys } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
 
@@ -104,7 +106,7 @@ async function send<T>(url: string, request: RequestInit & { readonly signal: Ab
     const response = await fetch(url, request).catch(rethrowWithHost(url));
     const text = await response.text();
     if (response.ok) return JSON.parse(text) as T;
-    const mayRetry = response.status === 429 || response.status >= 500 || text.includes('rateLimitExceeded');
+    const mayRetry = isBusyOrFailing(response.status) || text.includes('rateLimitExceeded');
     if (!mayRetry || pauseMs > 8000) throw new TransientError(`HTTP ${response.status}: ${text.slice(0, 300)}`);
     await sleep(pauseMs, undefined, { signal: request.signal });
   }

@@ -1,7 +1,9 @@
 // Finds out under which version and plural name the cluster serves a kind of fairway.yml.
+
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
 import type { WatchedType } from '../../core/rollout/reach/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
+import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
 import { asList, asObject, type JsonObject, textAt } from '../../core/std/json.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
@@ -59,7 +61,7 @@ async function versionsOf(cluster: Options['cluster'], group: string): Promise<R
 
 async function discover(cluster: Options['cluster'], name: string): Promise<JsonObject> {
   const { status, body } = await cluster.send({ method: 'GET', path: `/apis/${name}` });
-  if (status === 429 || status >= 500)
+  if (isBusyOrFailing(status))
     throw new TransientError(`GET /apis/${name}: HTTP ${status}`, {
       hint: 'check `kubectl get apiservices`, and try again',
     });

@@ -2,6 +2,7 @@
 
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
+import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
 import type { Cluster, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 import type { PodHttp, PodRequest } from '../../ports/pod-http.ts';
 import { loginHint } from '../shared/login-hint.ts';
@@ -84,6 +85,6 @@ export function bodyOf(request: ClusterRequest, { status, body }: ClusterRespons
     readonly message?: string;
   };
   if (status === 401) throw new TransientError(message, { hint: loginHint });
-  if (status === 409 || status === 429 || status >= 500) throw new TransientError(message);
+  if (status === 409 || isBusyOrFailing(status)) throw new TransientError(message);
   throw new UsageError(message);
 }

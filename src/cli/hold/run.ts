@@ -1,4 +1,5 @@
 // Creates, lists and releases holds.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { spanMs } from '../../core/rollout/fleet-file/index.ts';
 import {
@@ -22,6 +23,7 @@ import { connectCluster } from '../shared/connect-cluster.ts';
 import type { Io } from '../shared/io.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { loadFleetFile } from '../shared/rollout-files.ts';
+import { warnOfSkippedChecks } from '../shared/skipped-checks.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { readHoldProblems } from './hold-problems.ts';
 import { readNewPodProblems } from './new-pods.ts';
@@ -72,11 +74,15 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
 /** In a namespace with a label, the hold fails with a label command, so the risks of that command are printed first. */
 async function placeAndCheck(cluster: Cluster, hold: Hold, io: Io) {
   const warning = await placeHold(cluster, hold, { nowMs: io.nowMs(), sleep }).catch(async (error: unknown) => {
-    if (error instanceof UsageError) writeProblems(await new NamespaceRisks(cluster).ofLabel(hold), io);
+    if (error instanceof UsageError)
+      writeProblems(await warnOfSkippedChecks(cluster, (each) => new NamespaceRisks(each).ofLabel(hold)), io);
     throw error;
   });
-  const ofRunning = await readHoldProblems(cluster, hold).catch(unchecked);
-  return { warning, problems: [...ofRunning, ...(await readNewPodProblems(cluster, hold).catch(unchecked))] };
+  const problems = await warnOfSkippedChecks(cluster, async (each) => [
+    ...(await readHoldProblems(each, hold).catch(unchecked)),
+    ...(await readNewPodProblems(each, hold).catch(unchecked)),
+  ]);
+  return { warning, problems };
 }
 
 const riskCodes = ['template-rejected', 'gateway-revision', 'sidecar-kind', 'sidecar-rejected', 'pods-rejected'];
@@ -88,7 +94,7 @@ function stopsNewPods({ code, severity }: Problem): boolean {
 /** The hold is stored, so an error here must not look like its failure. */
 function unchecked(error: unknown): readonly Problem[] {
   const message = `cannot check the running pods: ${error instanceof Error ? error.message : String(error)}`;
-  return [{ code: 'config-loses-pods', severity: 'warning', message }];
+  return [{ code: 'check-skipped', severity: 'warning', message }];
 }
 
 function durationOf({ for: text }: SetFlags): number {
@@ -153,7 +159,9 @@ export async function runRelease(flags: HoldFlags, io: Io): Promise<void> {
     await deleteHold(cluster, namespace);
     writeLine(io.stdout, `The hold of ${namespace} is released: labels and rollouts.yml decide again.`);
     const hold = activeHolds(stored, io.nowMs()).get(namespace);
-    if (hold !== undefined) writeProblems(await readReleaseWarnings(cluster, hold, sleep).catch(unchecked), io);
+    if (hold === undefined) return;
+    const warnings = warnOfSkippedChecks(cluster, (each) => readReleaseWarnings(each, hold, sleep));
+    writeProblems(await warnings.catch(unchecked), io);
   });
 }
 

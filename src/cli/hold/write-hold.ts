@@ -1,6 +1,8 @@
 // Writes and deletes the ConfigMap of a hold.
+
 import { type Hold, holdConfigMap, holdName, latestEndMs } from '../../core/rollout/hold/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
+import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
 import { asObject, type JsonObject, textAt } from '../../core/std/json.ts';
 import type { ApiServer, ClusterRequest } from '../../ports/cluster.ts';
 import { sendRequest } from '../shared/send-request.ts';
@@ -84,6 +86,6 @@ export async function send(cluster: ApiServer, request: ClusterRequest, missing?
   throw new UsageError(message, { hint: 'name a namespace in which you have the role `edit` with -n' });
 }
 
-const isTransient = (status: number): boolean => status === 409 || status === 429 || status >= 500;
+const isTransient = (status: number): boolean => status === 409 || isBusyOrFailing(status);
 
 const reasonOf = (status: number, body: unknown): string => textAt(asObject(body), 'message') ?? `HTTP ${status}`;

@@ -1,4 +1,5 @@
 // Warnings about the revision to which the pods of a namespace move.
+
 import type { Prepared, Wanted } from '../../apps/mover/prepare.ts';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
@@ -8,6 +9,7 @@ import { NamespaceRisks } from '../shared/change/namespace-risks.ts';
 import type { Target } from '../shared/change/namespace-sidecars.ts';
 import { newDifferenceReader } from '../shared/change/revision-differences.ts';
 import { inBatches } from '../shared/in-batches.ts';
+import { warnOfSkippedChecks } from '../shared/skipped-checks.ts';
 
 export interface Candidate {
   readonly pod: Pod;
@@ -17,12 +19,12 @@ export interface Candidate {
 /** One for all namespaces of a call. */
 export class RevisionWarnings {
   readonly #readDifferences: ReturnType<typeof newDifferenceReader>;
-  readonly #risks: NamespaceRisks;
+  readonly #cluster: ApiServer;
   readonly #targets: Target[] = [];
 
   constructor(cluster: ApiServer) {
     this.#readDifferences = newDifferenceReader(cluster);
-    this.#risks = new NamespaceRisks(cluster, { comparesSettings: false });
+    this.#cluster = cluster;
   }
 
   ofSettings(candidates: readonly Candidate[]): Promise<readonly Problem[]> {
@@ -31,7 +33,10 @@ export class RevisionWarnings {
 
   /** A moved pod keeps the kind and the size of its sidecar, so a move does not show whether new pods work. */
   ofNewPods(): Promise<readonly Problem[]> {
-    return inBatches(this.#targets, (target) => this.#risks.ofLabel(target)).then((found) => found.flat());
+    return warnOfSkippedChecks(this.#cluster, async (cluster) => {
+      const risks = new NamespaceRisks(cluster, { comparesSettings: false });
+      return (await inBatches(this.#targets, (target) => risks.ofLabel(target))).flat();
+    });
   }
 
   /** `ofNewPods` checks the namespace later, so that a slow injector does not delay a rollback. */

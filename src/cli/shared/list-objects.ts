@@ -1,10 +1,12 @@
 // Lists of a cluster's objects, in pages.
+
 import { loginHint } from '../../apps/shared/login-hint.ts';
 import { Pager } from '../../apps/shared/pager.ts';
 import { TransientError } from '../../core/std/errors.ts';
+import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
 import { asList, asObject, textAt } from '../../core/std/json.ts';
 import type { ApiServer, ClusterResponse } from '../../ports/cluster.ts';
-import { sendRequest } from './send-request.ts';
+import { busyHint, failureText, sendRequest } from './send-request.ts';
 
 /** The media type for a list of only metadata. `list` also empties its managedFields. */
 export const metadataOnly = 'application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io';
@@ -113,17 +115,13 @@ export function noneIfForbidden(error: unknown): readonly never[] {
 }
 
 export function failedRead(path: string, status: number, body: unknown): TransientError {
-  const message = textAt(asObject(body), 'message');
   const hint =
     status === 401
       ? loginHint
       : status === 403
         ? 'the account needs the right to list it'
-        : status === 410 || status === 429 || status >= 500
-          ? 'the API server is overloaded or has an error: try again later'
+        : status === 410 || isBusyOrFailing(status)
+          ? busyHint
           : notAnApiServer;
-  return new TransientError(`GET ${path}: HTTP ${status}${message === undefined ? '' : `: ${message}`}`, {
-    hint,
-    httpStatus: status,
-  });
+  return new TransientError(failureText({ method: 'GET', path }, { status, body }), { hint, httpStatus: status });
 }

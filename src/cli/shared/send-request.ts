@@ -1,12 +1,12 @@
 // Requests to an API server that may ask its clients to wait.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TransientError } from '../../core/std/errors.ts';
+import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
 import { asObject, textAt } from '../../core/std/json.ts';
 import type { ApiServer, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 
 const mostRetries = 10;
-
-const isBusyOrFailing = ({ status }: ClusterResponse): boolean => status === 429 || status >= 500;
 
 /**
  * Sends a request again if the server is overloaded and names a time to wait (Retry-After). The rule and the limit are those of client-go
@@ -16,7 +16,7 @@ export async function sendRequest(cluster: ApiServer, request: ClusterRequest): 
   for (let retries = 0; ; retries++) {
     const response = await cluster.send(request);
     const { retryAfterMs } = response;
-    if (!isBusyOrFailing(response) || retryAfterMs === undefined || retries === mostRetries) return response;
+    if (!isBusyOrFailing(response.status) || retryAfterMs === undefined || retries === mostRetries) return response;
     await sleep(retryAfterMs);
   }
 }
@@ -33,13 +33,15 @@ export function withRetries<T extends ApiServer>(cluster: T): T {
 export function withFailures(cluster: ApiServer): ApiServer {
   const send: ApiServer['send'] = async (request) => {
     const response = await sendRequest(cluster, request);
-    if (!isBusyOrFailing(response)) return response;
-    const parts = [
-      `${request.method} ${request.path}`,
-      `HTTP ${response.status}`,
-      textAt(asObject(response.body), 'message'),
-    ];
-    throw new TransientError(parts.filter(Boolean).join(': '), { hint: 'try again later' });
+    if (!isBusyOrFailing(response.status)) return response;
+    throw new TransientError(failureText(request, response), { hint: busyHint });
   };
   return { send };
+}
+
+export const busyHint = 'the API server is overloaded or has an error: try again later';
+
+/** The request, the status, and the server's message. */
+export function failureText({ method, path }: ClusterRequest, { status, body }: ClusterResponse): string {
+  return [`${method} ${path}`, `HTTP ${status}`, textAt(asObject(body), 'message')].filter(Boolean).join(': ');
 }

@@ -1,5 +1,6 @@
 // Finds running pods whose successors may not work with their next sidecar, although no template shows that. A webhook may have added
 // their init container or hook, as Vault's injector does, or an operator may have created them.
+
 import type { Problem } from '../../../core/std/errors.ts';
 import { type JsonObject, nameOf } from '../../../core/std/json.ts';
 import {
@@ -13,6 +14,7 @@ import {
 import type { ApiServer } from '../../../ports/cluster.ts';
 import { inBatches } from '../in-batches.ts';
 import { podsPath } from '../pods.ts';
+import { warnOfSkippedChecks } from '../skipped-checks.ts';
 import { readByWorkload } from '../workload-problems.ts';
 import { readShortDrains, type Sleeper, sleeperOf } from './short-drains.ts';
 import { isUnlabelled, type RevisionChange, type Trials } from './trials.ts';
@@ -44,7 +46,7 @@ export async function readRunningPodProblems(
   const sleepers = all.flatMap(({ workload, found }) => ('code' in found ? [] : { ...found, workload }));
   return [
     ...new Map(problems.map((each) => [`${each.code} ${each.path}`, each])).values(),
-    ...(await readShortDrains(cluster, sleepers, trials)),
+    ...(await warnOfSkippedChecks(cluster, (each) => readShortDrains(each, sleepers, trials))),
   ];
 }
 

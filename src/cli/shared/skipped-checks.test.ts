@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { postPod } from './post-dry-run.ts';
+import { warnOfSkippedChecks } from './skipped-checks.ts';
+
+const finding = { code: 'hold-ignored', severity: 'error', message: '' } as const;
+const check = (cluster: ApiServer) => postPod(cluster, 'shop', {}).then(() => [finding]);
+const skipped = 'a check was skipped: POST /api/v1/namespaces/shop/pods?dryRun=All: HTTP';
+
+for (const [status, message, failures, expected] of [
+  [500, 'etcdserver: request timed out', 9, [`${skipped} 500: etcdserver: request timed out`]],
+  [429, 'too many requests', 9, [`${skipped} 429: too many requests`]],
+  [500, 'etcdserver: request timed out', 2, []],
+  [500, 'Internal error occurred: failed calling webhook "a"', 9, []],
+  [403, 'forbidden', 9, []],
+] as const)
+  test(`${failures} times HTTP ${status} "${message}" gives ${expected.length} warnings, also in nested checks`, async () => {
+    let sent = 0;
+    const send = async () => (sent++ < failures ? { status, body: { message } } : { status: 201, body: {} });
+    const [first, ...rest] = await warnOfSkippedChecks({ send }, (outer) => warnOfSkippedChecks(outer, check));
+    assert.deepEqual([first, rest.map((each) => each.message)], [finding, expected]);
+  });
