@@ -119,7 +119,8 @@ test('the commands of install-with-helm.md work, and an injector has no webhooks
     without.stderr,
     /new pods would start without a sidecar: run `fairway admission give-back 1-26-0` first/,
   );
-  await runHelm('Helm 4', ...back);
+  assert.doesNotMatch((await runLines(back.slice(0, 1))).stderr, /would start without a sidecar/);
+  await runHelm('Helm 4', ...back.slice(1));
   assert.deepEqual([injectors(), istiodSelectors()], ['', selectors]);
   await runHelm('Helm 4', 'helm rollback fairway 4 --namespace fairway-system');
   const [uninstallation = '', ...rest] = remove;

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { switchedOff } from '../../../core/admission/injectors/index.ts';
+import { savedSelectorsAnnotation, switchedOff } from '../../../core/admission/injectors/index.ts';
 import { capture } from '../../testing/capture.ts';
 import { serveCluster } from '../../testing/serve-cluster.ts';
 
@@ -60,3 +60,20 @@ test('give-back restores a tag that was moved after take-over', async (t) => {
   const { stdout, stderr } = await capture(['admission', 'give-back', 'default', '--context', 'a'], options);
   assert.equal(stdout, 'istio-revision-tag-default: changed\n', stderr);
 });
+
+const rules = [{ operations: ['CREATE'], resources: ['pods'] }];
+const selecting = (name: string, matchLabels: object) => ({ name, rules, namespaceSelector: { matchLabels } });
+const [named, byDefault] = [selecting('x', { 'istio.io/rev': 'a' }), selecting('y', { 'istio-injection': 'enabled' })];
+for (const [webhooks, expected] of [
+  [[named], undefined],
+  [[named, byDefault], 'a pod with no labels in a namespace with istio-injection=enabled'],
+] as const)
+  test(`after give-back, the injector with ${webhooks.length} webhooks is needed for ${expected ?? 'no pod'}`, async (t) => {
+    const annotations = { [savedSelectorsAnnotation]: JSON.stringify({ x: { ...named, objectSelector: {} } }) };
+    const off = { metadata: { ...istiods.metadata, annotations }, webhooks: [{ ...named, ...switchedOff }] };
+    const metadata = { name: 'istio-fairway-inject-a', labels: { 'fairway.dev/revision': 'a' } };
+    const body = JSON.stringify({ metadata: {}, items: [off, { metadata, webhooks }] });
+    const options = await serveCluster(t, (_, response) => void response.end(body), {});
+    const { stderr } = await capture(['admission', 'give-back', 'a', '--context', 'a'], options);
+    assert.equal(/without istio-fairway-inject-a, (.*) would start/.exec(stderr)?.[1], expected);
+  });

@@ -6,6 +6,7 @@ import {
   injectorsOf,
   isAlias,
   isSwitchedOff,
+  restored,
 } from '../../../core/admission/injectors/index.ts';
 import {
   giveBack,
@@ -46,8 +47,9 @@ export async function switchInjector(
     if (what === 'take-over') await requireSafe(cluster, revision, { all, istiods }, flags.force === true);
     const switched = what === 'take-over' ? takeOver : giveBack;
     for (const configuration of istiods) await change(cluster, configuration, switched(configuration), io);
-    if (what === 'give-back') warnOfOwn(all, revision, flags, io);
-    else writeLine(io.stderr, upgradeNote);
+    if (what === 'take-over') return writeLine(io.stderr, upgradeNote);
+    warnOfOwn(all, revision, flags, io);
+    warnOfUncovered([...all, ...istiods.map(restored)], revision, io);
   } finally {
     cluster.close();
   }
@@ -143,4 +145,15 @@ function warnOfOwn(all: readonly Configuration[], revision: string, flags: Clust
     io.stderr,
     "note: istiod rejects some pods that Fairway's injector accepts; after the deletion, `fairway doctor` lists them",
   );
+}
+
+/** istiod's injector can select fewer pods than Fairway's, for example if it has never been the default one. */
+function warnOfUncovered(all: readonly Configuration[], revision: string, io: Io): void {
+  const own = all.filter((each) => each === ownOf(all, revision));
+  const uncovered = findUncovered(injectorsOf(own), injectorsOf(all.filter((each) => !own.includes(each))));
+  if (uncovered === undefined) return;
+  const name = injectConfigurationName(revision);
+  writeLine(io.stderr, `warning: without ${name}, ${uncovered} would start without a sidecar`);
+  const ways = "run `istioctl tag set default`, or change Fairway's default revision and wait for its roll-out";
+  writeLine(io.stderr, `  hint: before a deletion or a \`helm rollback\`, ${ways}`);
 }

@@ -64,7 +64,7 @@ export function switchedOffFindings(configurations: readonly Configuration[]): r
  * The configuration as `give-back` would restore it, with only the webhooks that are switched off. If their selectors
  * are unknown, they stay off.
  */
-function restored({ metadata, webhooks = [] }: Configuration): Configuration {
+export function restored({ metadata, webhooks = [] }: Configuration): Configuration {
   const saved = savedSelectors(metadata.annotations ?? {});
   const off = webhooks.filter(isSwitchedOff).map((webhook) => ({ ...webhook, ...selectorsBefore(webhook, saved) }));
   return { metadata, webhooks: off };

@@ -18,7 +18,7 @@ export {
   revisionBehind,
 } from './configuration.ts';
 export { diagnose, type Snapshot } from './diagnose.ts';
-export { classFindings } from './findings.ts';
+export { classFindings, restored } from './findings.ts';
 export { lifecycleFindings } from './lifecycle-findings.ts';
 export { skipsNamespace } from './limited.ts';
 export { type LabelledNamespace, namespaceFindings } from './namespace-findings.ts';
