@@ -8,6 +8,7 @@ import { readMetrics } from '../../src/apps/mover/pod-metrics.ts';
 import { preparePod } from '../../src/apps/mover/prepare.ts';
 import { ProvenProxies } from '../../src/apps/mover/proven-proxies.ts';
 import { RestartGate } from '../../src/apps/mover/restart-gate.ts';
+import { readRevertedServices } from '../../src/apps/mover/reverted-services.ts';
 import { StartLimit } from '../../src/apps/mover/start-limit.ts';
 import { accountObjects } from '../../src/cli/move/manifests/objects.ts';
 import { revisionSelectors, selectPods } from '../../src/cli/move/select-pods.ts';
@@ -21,7 +22,7 @@ import {
 } from '../../src/core/sidecar/handover/index.ts';
 import type { Cluster, ClusterRequest, ClusterResponse } from '../../src/ports/cluster.ts';
 import { FakeNode } from './fake-node.ts';
-import { apply, clusterDown, clusterUp, kubeconfigOf, until } from './kube.ts';
+import { apply, clusterDown, clusterUp, kubeconfigOf, kubectl, until } from './kube.ts';
 
 const namespace = 'shop';
 const pods = `/api/v1/namespaces/${namespace}/pods`;
@@ -393,3 +394,25 @@ function assertRefused({ status, body }: ClusterResponse, message: RegExp): void
   assert.equal(status, 403, JSON.stringify(body));
   assert.match((body as { readonly message: string }).message, message);
 }
+
+const onlyPod = {
+  ...podWith('reverted'),
+  status: { conditions: [{ type: 'Ready', status: 'True' }] },
+} as unknown as Pod;
+for (const [flags, publishNotReadyAddresses, warnings] of [
+  ['--server-side --field-manager=argocd-controller', false, 1],
+  ['--field-manager=argocd-controller', false, 1],
+  ['--server-side --field-manager=argocd-controller', undefined, 0],
+  ['--server-side --field-manager=argocd-controller', true, 0],
+  ['--field-manager=argocd-controller', undefined, 0],
+  ['--server-side --field-manager=helm', false, 0],
+  ['--server-side=false', false, 0],
+] as const)
+  test(`a Service with publishNotReadyAddresses ${publishNotReadyAddresses} from apply ${flags} gives ${warnings} warnings`, async () => {
+    const spec = { selector: { app: 'reverted' }, ports: [{ port: 80 }], publishNotReadyAddresses };
+    const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'reverted', namespace }, spec };
+    kubectl(['apply', ...flags.split(' '), '-f', '-'], JSON.stringify(service));
+    const found = await readRevertedServices(mover, namespace, onlyPod);
+    kubectl(['-n', namespace, 'delete', 'service', 'reverted']);
+    assert.equal(found.length, warnings);
+  });

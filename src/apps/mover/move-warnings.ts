@@ -19,6 +19,7 @@ import type { PodMove } from './move-context.ts';
 import { undoneByRestart } from './new-pod.ts';
 import { readController } from './pod-controller.ts';
 import { readRollOutObstacle } from './restart-obstacles.ts';
+import { readRevertedServices } from './reverted-services.ts';
 import { readEntryObstacle } from './service-entries.ts';
 
 interface Request {
@@ -43,7 +44,8 @@ export async function readWarnings(cluster: Cluster, pod: Pod, move: PodMove, re
   const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs }, obstacle);
   const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
   const deploys = move.isRescue === true && !isMover ? await readDeployRisks(cluster, namespace, pod) : [];
-  return [...undone, ...pinned, ...staying, ...settings, ...deploys, ...portRisks(pod, namespace), ...backupRisks(pod)];
+  const reverted = move.isRescue === true ? [] : await readRevertedServices(cluster, namespace, pod);
+  return [undone, pinned, staying, settings, deploys, reverted, portRisks(pod, namespace), backupRisks(pod)].flat();
 }
 
 export async function readDeployRisks(cluster: Cluster, namespace: string, pod: Pod): Promise<readonly Problem[]> {

@@ -129,6 +129,32 @@ for (const [what, request, expected] of [
     assert.match('because' in choice ? choice.because : choice.kind, expected);
   });
 
+for (const [what, request, expected] of [
+  ['an upgrade', {}, /a controller applies it with the value false/],
+  ['a rollback', { isUrgent: true }, /^in-place$/],
+  ['a move that has begun', { hasBegun: true }, /^in-place$/],
+] as const)
+  test(`the way in-place checks whether a controller would revert the Service during ${what}`, async () => {
+    const pod = injectedPod('a');
+    const fieldsV1 = { 'f:spec': { 'f:publishNotReadyAddresses': {} } };
+    const metadata = { name: 'web', managedFields: [{ manager: 'argocd-controller', operation: 'Apply', fieldsV1 }] };
+    const services = { items: [{ metadata, spec: { selector: pod.metadata.labels } }] };
+    const bodyAt = (path: string) => (path.endsWith('/services') ? services : injectedPod('b'));
+    const context = {
+      cluster: {
+        send: async ({ path }: ClusterRequest) => ({ status: 200, body: bodyAt(path) }),
+        follow: () => assert.fail(),
+      },
+      podHttp: () => assert.fail(),
+      isServed: () => true,
+      nowMs: () => 6000,
+      readSelecting: async () => [],
+      readMetrics: async () => new Map(),
+    };
+    const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['in-place'], ...request });
+    assert.match('because' in choice ? choice.because : choice.kind, expected);
+  });
+
 for (const [what, request, isReady, expected] of [
   ['a hold', { isUrgent: true, isForward: true }, true, true],
   ['an upgrade after a hold', { isForward: true }, true, false],

@@ -95,7 +95,10 @@ function warningRefusal(
       because: `${lost.path}: ${lost.message}`,
       hint: `${lost.hint}, or run \`fairway move --allow-config-loss\``,
     };
-  const stays = mayStay ? undefined : warnings.find(({ code }) => code === 'bridge-stays');
+  if (mayStay) return undefined;
+  const reverted = isBack ? undefined : warnings.find(({ code }) => code === 'service-reverted');
+  if (reverted !== undefined) return { because: reverted.message, hint: reverted.hint ?? '' };
+  const stays = warnings.find(({ code }) => code === 'bridge-stays');
   return (
     stays && { because: stays.message, hint: 'restart the workload, or for a Deployment add replace to mover.ways' }
   );
