@@ -29,7 +29,7 @@ export async function readRevertedServices(cluster: Cluster, namespace: string, 
 function isKeptUnpublished(service: JsonObject): boolean {
   const metadata = objectAt(service, 'metadata');
   const applied = textAt(objectAt(metadata, 'annotations'), lastAppliedKey) ?? '';
-  const isInAnnotation = applied.includes(field) && valueAt(parseObject(applied) ?? {}, ['spec', field]) === false;
+  const isInAnnotation = applied.includes(field) && objectAt(parseObject(applied) ?? {}, 'spec')[field] === false;
   return objectsAt(metadata, 'managedFields').some((entry) => {
     const owns = (...path: readonly string[]): boolean => valueAt(entry, ['fieldsV1', ...path]) !== undefined;
     if (/^(?:kubectl|helm$)/.test(textAt(entry, 'manager') ?? '')) return false;

@@ -567,6 +567,23 @@ for (const [what, image, periodSeconds, nowMs, isObstacle] of [
     assert.equal(/within 15 seconds.*continue in 9 minutes/.test(restartObstacle(pod, nowMs) ?? ''), isObstacle);
   });
 
+for (const [what, image, lastMinute, nowMinute, isObstacle] of [
+  ['eight minutes after the one before', 'proxyv2:1-25-2', 8, 11, true],
+  ['eight minutes after the one before, and ten minutes ago', 'proxyv2:1-25-2', 8, 18, false],
+  ['eleven minutes after the one before', 'proxyv2:1-25-2', 11, 12, false],
+  ['with another image than the next one', destination.image, 8, 11, false],
+] as const)
+  test(`after a fourth restart ${what}, the next one ${isObstacle ? 'has to wait' : 'may begin'}`, () => {
+    const [startedAt, finishedAt] = [0, lastMinute].map((minute) => new Date(minute * 60_000).toISOString());
+    const states = {
+      state: { running: { startedAt: finishedAt } },
+      lastState: { terminated: { startedAt, finishedAt } },
+    };
+    const status = { initContainerStatuses: [{ name: 'istio-proxy', restartCount: 4, ...states }] };
+    const pod = moved({ ...old, status } as Pod, { ...destination, image });
+    assert.equal(/third restart/.test(restartObstacle(pod, nowMinute * 60_000) ?? ''), isObstacle);
+  });
+
 test("Envoy was slow if its watchdog has missed a worker. The main thread accepts no application's connections", () => {
   const filter = new RegExp(new URLSearchParams(envoyQuery).get('filter') ?? '');
   const wasSlow = (name: string): boolean => readEnvoy(filter.test(name) ? `${name}: 2\n` : '').wasSlow;

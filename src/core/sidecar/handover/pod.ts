@@ -109,7 +109,7 @@ export interface ContainerStatus {
   readonly ready?: boolean;
   readonly started?: boolean;
   readonly restartCount?: number;
-  readonly lastState?: { readonly terminated?: { readonly startedAt?: string } };
+  readonly lastState?: { readonly terminated?: { readonly startedAt?: string; readonly finishedAt?: string } };
   readonly state?: {
     readonly waiting?: { readonly reason?: string; readonly message?: string };
     readonly running?: { readonly startedAt?: string };

@@ -5,7 +5,7 @@ import { isGateway, type Pod, proxyListOf, proxyName, proxyOf, proxyStatusOf } f
 import { recordOf } from './record.ts';
 import { variableOf } from './variables.ts';
 
-/** The kubelet waits longer before each restart within this time. */
+/** The kubelet waits longer before each restart that comes within this time after the one before. */
 const backOffMs = 10 * 60_000;
 const firstBackOffSeconds = 10;
 
@@ -23,10 +23,11 @@ export function backOffObstacle(pod: Pod, image: string | undefined, nowMs: numb
     const minutes = Math.ceil((Math.min(restartMs, nowMs) + backOffMs - nowMs) / 60_000);
     return minutes > 0 ? `${because}; another move can continue in ${minutes} minutes` : undefined;
   };
-  const third = again(
+  const thirdMs = Math.max(
     secondLastRestartMs(pod),
-    'the kubelet would delay the third restart of the proxy within 10 minutes',
+    wasDelayed(pod) ? sameImageRestartMs(pod, image) : Number.NEGATIVE_INFINITY,
   );
+  const third = again(thirdMs, 'the kubelet would delay the third restart of the proxy in a short time');
   const strict = strictProbe(pod, restartSeconds + firstBackOffSeconds);
   if (third !== undefined || strict === undefined) return third;
   return again(
@@ -88,6 +89,13 @@ function sameImageRestartMs(pod: Pod, image: string | undefined): number {
   const { restartCount = 0, state } = proxyStatusOf(pod) ?? {};
   const isSame = restartCount > 0 && image === proxyOf(pod)?.image;
   return parseTimestamp(isSame ? state?.running?.startedAt : undefined) ?? Number.NEGATIVE_INFINITY;
+}
+
+/** Whether the last restart may have continued a back-off. Its status does not show how long that has grown. */
+function wasDelayed(pod: Pod): boolean {
+  const { restartCount = 0, lastState } = proxyStatusOf(pod) ?? {};
+  const endedMs = parseTimestamp(lastState?.terminated?.finishedAt);
+  return restartCount >= 2 && (endedMs === undefined || endedMs - secondLastRestartMs(pod) <= backOffMs);
 }
 
 /** Reads the kubelet's status, because the record of a move lacks crashes and is deleted when the pod goes back. */
