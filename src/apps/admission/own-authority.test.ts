@@ -223,6 +223,24 @@ describe('the authority', () => {
     assert.notDeepEqual(await all[0]?.certificate(), before);
   });
 
+  test('if the next root replaces a leaked one, the configurations go on trusting the served leaf', async () => {
+    const { all, kept, advance, runs } = replicas('a');
+    await all[0]?.certificate();
+    while (bundle(kept).length < 2) {
+      advance(3 * minute);
+      await runs(2);
+    }
+    const before = bundle(kept).map(({ fingerprint }) => fingerprint);
+    const path = '/api/v1/namespaces/fairway-system/secrets/fairway-admission-ca';
+    const secret = kept.get(path) ?? {};
+    kept.put(path, { ...secret, data: { ...(secret['data'] as object), 'root.key': '' } });
+    await runs(4);
+    assert.deepEqual(
+      bundle(kept).map(({ fingerprint }) => fingerprint),
+      before,
+    );
+  });
+
   test('after a new install, the caBundle is there before a replica serves, although the old Lease is held', async () => {
     const { kept, all, start } = replicas('a');
     await all[0]?.certificate();
