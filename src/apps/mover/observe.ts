@@ -1,4 +1,5 @@
 // Observes the proxies of a pod: their containers in the pod's status, and Envoy's answers on its admin port.
+
 import {
   bridgePorts,
   bridgeStatusOf,
@@ -22,6 +23,7 @@ import {
   readEnvoy,
 } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
+import { isRepeatedPull } from '../../core/workload/index.ts';
 import type { PodClient } from './pod-client.ts';
 import { TrafficWatch } from './traffic-watch.ts';
 
@@ -73,7 +75,7 @@ export class Observer {
 
   #failedPullMs(pod: Pod): number | undefined {
     const reasons = bridgesOf(pod).map(({ name }) => bridgeStatusOf(pod, name)?.state?.waiting?.reason ?? '');
-    const report = reasons.filter((reason) => pullReasons.has(reason)).join();
+    const report = reasons.filter(isRepeatedPull).join();
     if (report !== this.#failedPulls.report) this.#failedPulls = { report, sinceMs: this.#nowMs() };
     return report === '' ? undefined : this.#nowMs() - this.#failedPulls.sinceMs;
   }
@@ -133,13 +135,6 @@ interface Answer extends EnvoyFacts {
 
 /** Reasons of the kubelet for a container that starts normally. */
 const usualReasons: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitializing']);
-/** Reasons for a pull that the kubelet will repeat. */
-const pullReasons: ReadonlySet<string> = new Set([
-  'ErrImagePull',
-  'ImagePullBackOff',
-  'RegistryUnavailable',
-  'SignatureValidationFailed',
-]);
 
 function problemOf(status: ContainerStatus | undefined): string | undefined {
   const { reason, message } = status?.state?.waiting ?? {};

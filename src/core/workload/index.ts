@@ -137,6 +137,7 @@ export {
   validRevisionName,
 } from './proxy-revision.ts';
 export { componentKey, prunedWith } from './pruned.ts';
+export { isFailedPull, isRepeatedPull } from './pull-errors.ts';
 export {
   firstChecking,
   interfaceKeys,

@@ -1,14 +1,20 @@
 // Finds the controllers with a pod whose proxy fails to start. If Krispr gave their next pods the same revision, the workload
 // would lose one pod after the other.
 import { asObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
-import { injectedRevision, isIstioContainer, proxyName, revisionName, textMap } from '../../workload/index.ts';
+import {
+  injectedRevision,
+  isFailedPull,
+  isIstioContainer,
+  proxyName,
+  revisionName,
+  textMap,
+} from '../../workload/index.ts';
 import { controllerOf } from './owner.ts';
 import { maxOriginLength, type Origin, setNewest, templateHashOf } from './rejections.ts';
 
 /** The field selector of the pods whose proxy may fail to start. */
 export const startingPods = 'status.phase=Pending,spec.nodeName!=';
 
-const pullFailures = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'];
 const startFailures = ['CreateContainerConfigError', 'CreateContainerError', 'RunContainerError'];
 
 export interface ProxyFailure {
@@ -39,7 +45,7 @@ function failedStep({ name, state, lastState }: JsonObject): ProxyFailure['step'
   const { terminated: lastEnd } = asObject(lastState);
   const { waiting, terminated = lastEnd } = asObject(state);
   const reason = textAt(asObject(waiting), 'reason') ?? '';
-  if (pullFailures.includes(reason)) return 'pull';
+  if (isFailedPull(reason)) return 'pull';
   const { exitCode = 0, reason: end } = asObject(terminated);
   // The kubelet reports this with the exit code 137 for the containers of an evicted pod.
   if (end === 'ContainerStatusUnknown') return undefined;

@@ -1,4 +1,5 @@
 // Waits for the restart of the pod's own proxy, and ends its old container if that takes too long.
+import { isFailedPull } from '../../workload/index.ts';
 import type { ProxyFacts } from './facts.ts';
 import { isClosedAgain } from './retire.ts';
 import { type Clock, isWithin, type Step } from './step.ts';
@@ -7,7 +8,7 @@ import { type Clock, isWithin, type Step } from './step.ts';
 export function awaitRestart(own: ProxyFacts, clock: Clock): Step | undefined {
   const { startMs, graceMs } = clock.policy;
   // Liveness probes fail until an agent runs again. A proxy that this call has not closed can still show the problem of an earlier image.
-  const hasNoImage = clock.began.has(`close ${own.name}`) && /^(ErrImage|ImagePullBackOff)/.test(own.problem ?? '');
+  const hasNoImage = clock.began.has(`close ${own.name}`) && isFailedPull(own.problem?.split(':')[0] ?? '');
   if (hasNoImage || !isWithin('restart', startMs + graceMs, clock)) return undefined;
   const end = endClosed(own, 'restart', clock);
   if (end === undefined) return { kind: 'wait', until: "the pod's own proxy is ready" };
