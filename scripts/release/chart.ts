@@ -25,9 +25,6 @@ interface Placeholder {
   readonly around?: string;
 }
 
-/** The number of the Helm release that has added an injector, for templates/checks.yaml. */
-export const firstReleaseKey = 'fairway.dev/first-release';
-
 /** Fields of a pod's spec that only the chart has. */
 const podValues = ['imagePullSecrets', 'nodeSelector', 'tolerations'];
 const everyRevision = 'range $.Values.inject';
@@ -59,7 +56,6 @@ const placeholders: readonly Placeholder[] = [
   { text: 'RESOURCES', value: '$.Values.resources' },
   { text: 'RESOURCE', value: 'include "fairway.resource" .kind' },
   { text: 'PRIORITY', value: JSON.stringify(priorityClass), around: 'if $.Values.inject' },
-  { text: 'FIRST_RELEASE', value: 'include "fairway.firstRelease" (list $ .)' },
   { text: 'REVISION', value: '.', around: everyRevision },
   ...podValues.map((name) => ({
     text: `POD_${name}`,
@@ -133,8 +129,7 @@ const nameOf = ({ kind, metadata }: KubeObject): string => `${String(kind)} ${(m
 /** An injector's configuration for one revision, with its webhooks in an annotation, from which the server adds them. */
 function injectorTemplate({ metadata, ...object }: KubeObject): string {
   const { webhooks: _, ...rest } = object;
-  const added = { [declaredWebhooksKey]: 'WEBHOOKS', [firstReleaseKey]: 'FIRST_RELEASE' };
-  const annotations = { ...(metadata as { annotations: object }).annotations, ...added };
+  const annotations = { ...(metadata as { annotations: object }).annotations, [declaredWebhooksKey]: 'WEBHOOKS' };
   const text = webhooksTemplate().replace(/^(?!\{\{)(?=.)/gm, ' '.repeat(6));
   return `---\n${fill(yaml({ ...rest, metadata: { ...(metadata as object), annotations } }))}`.replace(
     'WEBHOOKS\n',

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
-import { buildChart, firstReleaseKey } from '../../scripts/release/chart.ts';
+import { buildChart } from '../../scripts/release/chart.ts';
 import { buildHelmPlugin } from '../../scripts/release/helm-plugin.ts';
 import { declaredWebhooksKey } from '../../src/core/admission/install/index.ts';
 import { condaTools } from '../rig/build.ts';
@@ -71,7 +71,7 @@ export function objectsIn(manifests: string): Readonly<Record<string, unknown>> 
 }
 
 function withWebhooks(object: Manifest): Manifest {
-  const { [declaredWebhooksKey]: declared, [firstReleaseKey]: _, ...others } = object.metadata.annotations ?? {};
+  const { [declaredWebhooksKey]: declared, ...others } = object.metadata.annotations ?? {};
   if (declared === undefined) return object;
   assert.equal(object.webhooks, undefined);
   return { ...object, metadata: { ...object.metadata, annotations: others }, webhooks: parse(declared) };

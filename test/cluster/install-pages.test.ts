@@ -3,7 +3,6 @@
 import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { firstReleaseKey } from '../../scripts/release/chart.ts';
 import {
   commandBlocks,
   fairwayObjects,
@@ -152,21 +151,27 @@ test('Helm 3: an upgrade and a rollback keep the webhooks of the server', async 
 });
 
 for (const version of versions)
-  test(`${version}: an upgrade does not leave the injector of a failed upgrade behind`, async () => {
+  test(`${version}: an upgrade does not leave the injector or the mover of a failed release behind`, async () => {
     const upgrade = `helm upgrade fairway ${chart} --reuse-values`;
     const [add, remove] = [`${upgrade} --set 'inject={${revision}}'`, `${upgrade} --set-json 'inject=[]'`];
-    const timeOut = async () => assert.equal((await run(withHelm(version, `${add} --wait --timeout 1s`))).status, 1);
+    const timeOut = async (line: string) =>
+      assert.equal((await run(withHelm(version, `${line} --wait --timeout 1s`))).status, 1);
+    const rollBack = async (): Promise<void> => {
+      const { stderr } = await run(withHelm(version, upgrade));
+      await runHelm(version, /leave it behind.*`(helm rollback .*)`/.exec(stderr)?.[1] ?? assert.fail(stderr));
+      assert.doesNotMatch(fairwayObjects(), /inject-|mover/);
+    };
     await runHelm(version, `helm install fairway ${chart} --create-namespace ${required}`);
-    await timeOut();
-    const { stderr } = await run(withHelm(version, upgrade));
-    await runHelm(version, /leave it behind.*`(helm rollback .*)`/.exec(stderr)?.[1] ?? assert.fail(stderr));
-    assert.equal(injectors(), '');
-    await timeOut();
+    await timeOut(`${upgrade} --set mover.enabled=true`);
+    await rollBack();
+    await timeOut(add);
     await runHelm(version, add);
     // A deployed release has the injector now, so a later failure does not prevent its removal.
-    await timeOut();
+    await timeOut(add);
     await runHelm(version, remove);
     assert.equal(injectors(), '');
+    await timeOut('helm rollback fairway 5 --namespace fairway-system');
+    await rollBack();
     await runHelm(version, 'helm uninstall fairway --namespace fairway-system');
     kubectl(['delete', 'namespace', 'fairway-system']);
     assert.equal(fairwayObjects(), '');
@@ -176,7 +181,7 @@ test('an uninstallation also deletes an injector that Helm has forgotten', async
   const upgrade = `helm upgrade fairway ${chart} --reuse-values`;
   await runHelm('Helm 4', `helm install fairway ${chart} --create-namespace ${required}`);
   const { status } = await run(withHelm('Helm 4', `${upgrade} --set 'inject={${revision}}' --wait --timeout 2s`));
-  kubectl(['annotate', 'mutatingwebhookconfiguration', `istio-fairway-inject-${revision}`, `${firstReleaseKey}-`]);
+  kubectl(['-n', 'fairway-system', 'delete', 'secret', 'sh.helm.release.v1.fairway.v2']);
   await runHelm('Helm 4', `${upgrade} --set replicaCount=3`);
   assert.deepEqual([status, injectors()], [1, `istio-fairway-inject-${revision}:`]);
   await uninstall('Helm 4', 'helm uninstall fairway --namespace fairway-system');

@@ -36,10 +36,3 @@
 {{ if $i }}|{{ end }}{{ regexQuoteMeta $image | replace `\` `\\` }}{{ if not (regexMatch "[/:@]$" $image) }}([/:@]|$){{ end }}
 {{- end -}}
 {{- end -}}
-
-{{/* The number of the release that has added the injector of a revision. The argument is a list of the root and the revision. */}}
-{{- define "fairway.firstRelease" -}}
-{{- $this := (first .).Release.Revision -}}
-{{- $own := lookup "admissionregistration.k8s.io/v1" "MutatingWebhookConfiguration" "" (printf "istio-fairway-inject-%s" (last .)) -}}
-{{ if $own }}{{ min $this (dig "metadata" "annotations" "fairway.dev/first-release" 1 $own) }}{{ else }}{{ $this }}{{ end }}
-{{- end -}}

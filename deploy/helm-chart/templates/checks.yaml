@@ -101,20 +101,32 @@
 {{- end }}
 {{- end }}
 {{- end }}
-{{- /* Helm deletes only objects of the last deployed release. New replicas would wait for the removal of this injector forever. */}}
+{{- /* Helm deletes only objects of the last deployed release. New replicas would wait forever for the removal of an injector, and a mover would go on. */}}
+{{- $unwanted := dict }}
 {{- range $all }}
 {{- $revision := trimPrefix "istio-fairway-inject-" .metadata.name }}
-{{- $first := dig "annotations" "fairway.dev/first-release" 0 .metadata | int }}
-{{- if and $first (not (has $revision $.Values.inject)) (eq (dig "annotations" "meta.helm.sh/release-name" "" .metadata) $.Release.Name) }}
+{{- if and (ne $revision .metadata.name) (not (has $revision $.Values.inject)) }}
+{{- $_ := set $unwanted (printf "add %s to inject" $revision) .metadata }}
+{{- end }}
+{{- end }}
+{{- if not .Values.mover.enabled }}
+{{- with lookup "apps/v1" "Deployment" .Release.Namespace "fairway-mover" }}
+{{- $_ := set $unwanted "set mover.enabled=true" .metadata }}
+{{- end }}
+{{- end }}
+{{- range $remedy, $object := $unwanted }}
+{{- if eq (dig "annotations" "meta.helm.sh/release-name" "" $object) $.Release.Name }}
 {{- $deployed := 0 }}
+{{- $creator := 0 }}
 {{- range (lookup "v1" "Secret" $.Release.Namespace "").items }}
 {{- $labels := default dict .metadata.labels }}
-{{- if and (eq (get $labels "name") $.Release.Name) (eq (get $labels "status") "deployed") }}
-{{- $deployed = max $deployed (get $labels "version") }}
+{{- if and (eq (get $labels "owner") "helm") (eq (get $labels "name") $.Release.Name) }}
+{{- if eq $labels.status "deployed" }}{{ $deployed = max $deployed $labels.version }}{{ end }}
+{{- if le .metadata.creationTimestamp $object.creationTimestamp }}{{ $creator = max $creator $labels.version }}{{ end }}
 {{- end }}
 {{- end }}
-{{- if and $deployed (gt $first $deployed) }}
-{{- fail (printf "a failed upgrade has added the injector of %s, and this upgrade would leave it behind: add %s to inject, or first run `helm rollback %s %d --namespace %s`" $revision $revision $.Release.Name $deployed $.Release.Namespace) }}
+{{- if and $deployed (gt $creator $deployed) }}
+{{- fail (printf "a failed release has created %s, and this upgrade may leave it behind: %s, or first run `helm rollback %s %d --namespace %s`" $object.name $remedy $.Release.Name $deployed $.Release.Namespace) }}
 {{- end }}
 {{- end }}
 {{- end }}
