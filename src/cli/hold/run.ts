@@ -1,5 +1,4 @@
 // Creates, lists and releases holds.
-
 import { setTimeout as sleep } from 'node:timers/promises';
 import { spanMs } from '../../core/rollout/fleet-file/index.ts';
 import {

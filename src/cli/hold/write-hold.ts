@@ -1,5 +1,4 @@
 // Writes and deletes the ConfigMap of a hold.
-
 import { type Hold, holdConfigMap, holdName, latestEndMs } from '../../core/rollout/hold/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';

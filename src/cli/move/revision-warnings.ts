@@ -1,5 +1,4 @@
 // Warnings about the revision to which the pods of a namespace move.
-
 import type { Prepared, Wanted } from '../../apps/mover/prepare.ts';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
@@ -28,7 +27,7 @@ export class RevisionWarnings {
   }
 
   ofSettings(candidates: readonly Candidate[]): Promise<readonly Problem[]> {
-    return this.#readDifferences(candidates.flatMap(changeOf));
+    return warnOfSkippedChecks(this.#cluster, () => this.#readDifferences(candidates.flatMap(changeOf)));
   }
 
   /** A moved pod keeps the kind and the size of its sidecar, so a move does not show whether new pods work. */

@@ -26,6 +26,7 @@ import type { Io } from '../shared/io.ts';
 import { noneIfForbidden } from '../shared/list-objects.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import { withRetries } from '../shared/send-request.ts';
+import { warnOfSkippedChecks } from '../shared/skipped-checks.ts';
 import { chooseNamespaces } from './choose-namespaces.ts';
 import { allowConfigLoss, refuseConfigLoss } from './config-loss.ts';
 import type { MoveFlags } from './flags.ts';
@@ -124,7 +125,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, stuck, isRetired: read?.rules.isRetired };
   const candidates = await inBatches(pods, (pod) => prepare(pod, wanted, call, io));
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? pod.metadata.name : []));
-  writeProblems(await readAutoscalerWarnings(cluster, namespace, moving), io);
+  writeProblems(await warnOfSkippedChecks(cluster, (each) => readAutoscalerWarnings(each, namespace, moving)), io);
   if (!isBack) writeProblems(await call.warnings.ofSettings(candidates), io);
   await moveOrShow(candidates, context, call);
   call.warnings.remember(candidates, wanted);

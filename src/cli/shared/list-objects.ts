@@ -1,5 +1,4 @@
 // Lists of a cluster's objects, in pages.
-
 import { loginHint } from '../../apps/shared/login-hint.ts';
 import { Pager } from '../../apps/shared/pager.ts';
 import { TransientError } from '../../core/std/errors.ts';

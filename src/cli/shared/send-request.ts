@@ -1,5 +1,4 @@
 // Requests to an API server that may ask its clients to wait.
-
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TransientError } from '../../core/std/errors.ts';
 import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { TransientError } from '../../core/std/errors.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { postPod } from './post-dry-run.ts';
 import { warnOfSkippedChecks } from './skipped-checks.ts';
@@ -20,4 +21,22 @@ for (const [status, message, failures, expected] of [
     const send = async () => (sent++ < failures ? { status, body: { message } } : { status: 201, body: {} });
     const [first, ...rest] = await warnOfSkippedChecks({ send }, (outer) => warnOfSkippedChecks(outer, check));
     assert.deepEqual([first, rest.map((each) => each.message)], [finding, expected]);
+  });
+
+const reset = () => Promise.reject(new TransientError('connection reset'));
+const read = (cluster: ApiServer) => cluster.send({ method: 'GET', path: '/a' }).then(() => []);
+for (const [what, send, ofCaller, expected] of [
+  ['an expired login', async () => ({ status: 401, body: {} }), read, 'GET /a: HTTP 401'],
+  [
+    'an internal error',
+    async () => ({ status: 500, body: { message: 'Internal error' } }),
+    read,
+    'GET /a: HTTP 500: Internal error',
+  ],
+  ['an error that the check throws', reset, read, 'connection reset'],
+  ['an error that the check ignores', reset, (cluster: ApiServer) => read(cluster).catch(() => []), 'connection reset'],
+] as const)
+  test(`${what} gives a warning`, async () => {
+    const messages = (await warnOfSkippedChecks<ApiServer>({ send }, ofCaller)).map(({ message }) => message);
+    assert.deepEqual(messages, [`a check was skipped: ${expected}`]);
   });

@@ -1,25 +1,47 @@
 // Most checks find no risk if a read or a dry run is refused. This reports the refusals that were failures of the API server.
-import type { Problem } from '../../core/std/errors.ts';
-import type { ApiServer } from '../../ports/cluster.ts';
+import { isTooLong } from '../../core/admission/reflector/index.ts';
+import { type Problem, TransientError } from '../../core/std/errors.ts';
+import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
+import type { ApiServer, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 import { isServerFailure } from './post-dry-run.ts';
-import { busyHint, failureText } from './send-request.ts';
+import { failureText } from './send-request.ts';
 
 const code = 'check-skipped';
 
-/** Runs checks, and adds one warning if the last attempt of a request has failed. Their findings are kept. */
+/** Runs checks, and adds one warning if the last attempt of a request has failed. A TransientError becomes that warning, so that a rollback goes on. */
 export async function warnOfSkippedChecks<T extends ApiServer>(
   cluster: T,
   check: (cluster: T) => Promise<readonly Problem[]>,
 ): Promise<readonly Problem[]> {
   const failures = new Map<string, string>();
-  const send: ApiServer['send'] = async (request) => {
-    const [response, key] = [await cluster.send(request), JSON.stringify(request)];
-    if (isServerFailure(response)) failures.set(key, failureText(request, response));
-    else failures.delete(key);
-    return response;
-  };
-  const problems = await check({ ...cluster, send });
+  const send = (request: ClusterRequest) => sendAndRecord(cluster, request, failures);
+  const problems = await check({ ...cluster, send }).catch((error: unknown) => {
+    if (!(error instanceof TransientError)) throw error;
+    return [skipped(error.message)];
+  });
   const [failure] = failures.values();
   if (failure === undefined || problems.some((each) => each.code === code)) return problems;
-  return [...problems, { code, severity: 'warning', message: `a check was skipped: ${failure}`, hint: busyHint }];
+  return [...problems, skipped(failure)];
+}
+
+/** @param failures by request: why its last attempt has failed */
+async function sendAndRecord(cluster: ApiServer, request: ClusterRequest, failures: Map<string, string>) {
+  const key = JSON.stringify(request);
+  const response = await cluster.send(request).catch((error: unknown) => {
+    // A list that is too long is repeated with smaller pages.
+    if (error instanceof TransientError && !isTooLong(error)) failures.set(key, error.message);
+    throw error;
+  });
+  if (hasFailed(request, response)) failures.set(key, failureText(request, response));
+  else failures.delete(key);
+  return response;
+}
+
+function hasFailed({ method }: ClusterRequest, response: ClusterResponse): boolean {
+  return response.status === 401 || (method === 'POST' ? isServerFailure(response) : isBusyOrFailing(response.status));
+}
+
+function skipped(cause: string): Problem {
+  const hint = 'a risk may be missing here; repeat the command when the API server answers again';
+  return { code, severity: 'warning', message: `a check was skipped: ${cause}`, hint };
 }

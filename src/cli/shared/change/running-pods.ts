@@ -1,6 +1,5 @@
 // Finds running pods whose successors may not work with their next sidecar, although no template shows that. A webhook may have added
 // their init container or hook, as Vault's injector does, or an operator may have created them.
-
 import type { Problem } from '../../../core/std/errors.ts';
 import { type JsonObject, nameOf } from '../../../core/std/json.ts';
 import {
