@@ -1,5 +1,4 @@
 // The instances of one project of Google Compute Engine. Their tags are metadata attributes. Source: the REST reference of Compute Engine v1.
-
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TransientError } from '../../core/std/errors.ts';
 import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';

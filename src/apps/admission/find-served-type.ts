@@ -1,5 +1,4 @@
 // Finds out under which version and plural name the cluster serves a kind of fairway.yml.
-
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
 import type { WatchedType } from '../../core/rollout/reach/index.ts';
 import { TransientError } from '../../core/std/errors.ts';

@@ -44,7 +44,8 @@ export async function readWarnings(cluster: Cluster, pod: Pod, move: PodMove, re
   const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs }, obstacle);
   const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
   const deploys = move.isRescue === true && !isMover ? await readDeployRisks(cluster, namespace, pod) : [];
-  const reverted = move.isRescue === true ? [] : await readRevertedServices(cluster, namespace, pod);
+  const reverted =
+    move.isRescue === true || staying.length > 0 ? [] : await readRevertedServices(cluster, namespace, pod);
   return [undone, pinned, staying, settings, deploys, reverted, portRisks(pod, namespace), backupRisks(pod)].flat();
 }
 

@@ -1,5 +1,4 @@
 // Observes the proxies of a pod: their containers in the pod's status, and Envoy's answers on its admin port.
-
 import {
   bridgePorts,
   bridgeStatusOf,

@@ -1,5 +1,5 @@
 // Finds a Service that a move has to publish, and that a GitOps controller may change back. The move notices that only before the restart.
-import { type Pod, restartPermission, servicesOf } from '../../core/sidecar/handover/index.ts';
+import { isDeleted, isPodReady, type Pod, restartPermission, servicesOf } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { type JsonObject, objectAt, objectsAt, parseObject, textAt, valueAt } from '../../core/std/json.ts';
 import type { Cluster } from '../../ports/cluster.ts';
@@ -14,8 +14,9 @@ export async function readRevertedServices(cluster: Cluster, namespace: string, 
   const keep = (service: JsonObject) => (isKeptUnpublished(service) ? leanService(service) : undefined);
   const services = servicesOf(pod, await listAt(cluster, `${path}/services`, keep));
   if (services.length === 0) return [];
-  const pods = await listAt(cluster, `${path}/pods`, leanPod);
-  const permission = restartPermission(pod, { pods, services, restarting: new Set(), nowMs: 0 });
+  // The Service may be published after the other pods have got ready, or have ended.
+  const pods = (await listAt(cluster, `${path}/pods`, leanPod)).filter((each) => isPodReady(each) && !isDeleted(each));
+  const permission = restartPermission(pod, { pods, services, restarting: new Set(), nowMs: Number.POSITIVE_INFINITY });
   return (permission.kind === 'publish' ? permission.services : []).map(({ metadata: { name } }) => ({
     code: 'service-reverted',
     severity: 'warning',

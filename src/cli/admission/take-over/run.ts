@@ -48,8 +48,8 @@ export async function switchInjector(
     const switched = what === 'take-over' ? takeOver : giveBack;
     for (const configuration of istiods) await change(cluster, configuration, switched(configuration), io);
     if (what === 'take-over') return writeLine(io.stderr, upgradeNote);
-    warnOfOwn(all, revision, flags, io);
     warnOfUncovered([...all, ...istiods.map(restored)], revision, io);
+    warnOfOwn(all, revision, flags, io);
   } finally {
     cluster.close();
   }
@@ -149,11 +149,12 @@ function warnOfOwn(all: readonly Configuration[], revision: string, flags: Clust
 
 /** istiod's injector can select fewer pods than Fairway's, for example if it has never been the default one. */
 function warnOfUncovered(all: readonly Configuration[], revision: string, io: Io): void {
-  const own = all.filter((each) => each === ownOf(all, revision));
-  const uncovered = findUncovered(injectorsOf(own), injectorsOf(all.filter((each) => !own.includes(each))));
+  const own = ownOf(all, revision);
+  const uncovered = own && findUncovered(injectorsOf([own]), injectorsOf(all.filter((each) => each !== own)));
   if (uncovered === undefined) return;
   const name = injectConfigurationName(revision);
   writeLine(io.stderr, `warning: without ${name}, ${uncovered} would start without a sidecar`);
-  const ways = "run `istioctl tag set default`, or change Fairway's default revision and wait for its roll-out";
+  const ways =
+    "run `istioctl tag set default` (for pods without labels, with --auto-inject-namespaces), or change Fairway's default revision and wait for its roll-out";
   writeLine(io.stderr, `  hint: before a deletion or a \`helm rollback\`, ${ways}`);
 }

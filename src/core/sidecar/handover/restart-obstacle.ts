@@ -27,7 +27,7 @@ export function backOffObstacle(pod: Pod, image: string | undefined, nowMs: numb
     secondLastRestartMs(pod),
     wasDelayed(pod) ? sameImageRestartMs(pod, image) : Number.NEGATIVE_INFINITY,
   );
-  const third = again(thirdMs, 'the kubelet would delay the third restart of the proxy in a short time');
+  const third = again(thirdMs, 'the kubelet may delay the third restart of the proxy in a short time');
   const strict = strictProbe(pod, restartSeconds + firstBackOffSeconds);
   if (third !== undefined || strict === undefined) return third;
   return again(
