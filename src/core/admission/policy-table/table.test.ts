@@ -60,6 +60,14 @@ test('only namespaces and owners that Krispr would change have an entry', () => 
   );
 });
 
+test('a kind with a cluster-scoped owner that selects by the label is not among the known kinds', () => {
+  const [selecting, kinds] = [
+    [owner('Global', ''), owner('Local', 'shop')],
+    ['apps/Global', 'apps/Local'],
+  ];
+  assert.deepEqual(policyTable({ rules, served, namespaces: [], selecting, kinds }).kinds, { 'apps/Local': '' });
+});
+
 test("a namespace that its revision's injector does not select has no entry", () => {
   const injectorOf = (revision: string, matchLabels = {}) => ({
     configuration: revision,

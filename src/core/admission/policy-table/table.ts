@@ -72,9 +72,23 @@ export function policyTable(facts: ClusterFacts): PolicyTable {
     unlabelled: sorted(unlabelled),
     held: sorted(held),
     tags: sorted(new Map(Array.from(served.tags, (tag) => [tag, revisionBehind(injectors, tag)]))),
-    selecting: keysOnly([...selecting].filter(isManaged).flatMap(selectingKeys)),
+    ...ownerEntries([...selecting], kinds, isManaged),
     services: sorted(serviceEntries(services.filter(isManaged))),
-    kinds: keysOnly(kinds),
+  };
+}
+
+/** A cluster-scoped owner can select pods of any namespace, so all pods of its kind keep their label. */
+function ownerEntries(
+  selecting: readonly OwnerRecord[],
+  kinds: readonly string[],
+  isManaged: (owner: OwnerRecord) => boolean,
+): Pick<PolicyTable, 'selecting' | 'kinds'> {
+  const clusterScoped = selecting
+    .filter(({ namespace }) => namespace === '')
+    .map(({ group, kind }) => `${group}/${kind}`);
+  return {
+    selecting: keysOnly(selecting.filter(isManaged).flatMap(selectingKeys)),
+    kinds: keysOnly(kinds.filter((kind) => !clusterScoped.includes(kind))),
   };
 }
 
