@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Step } from '../../core/sidecar/handover/index.ts';
+import type { Cluster } from '../../ports/cluster.ts';
 import { movePod } from './move-pod.ts';
 import { SimulatedPod } from './testing/simulated-pod.ts';
 
@@ -43,3 +44,14 @@ for (const [isReported, ms, expected] of [
     const { kind } = await movePod(pod.context(), pod.move, () => {});
     assert.deepEqual([kind, pod.cuts, pod.open.includes(15200)], [expected, 0, expected === 'stopped']);
   });
+
+test('a trial that ends during an outage of the API server waits for the next report of the kubelet', async () => {
+  const pod = new SimulatedPod({ hasProbe: true, isUnready: (nowMs) => nowMs > 68_000 && nowMs < 200_000 });
+  const context = pod.context();
+  const isDown = (): boolean => context.nowMs() > 15_000 && context.nowMs() < 60_000;
+  const send: Cluster['send'] = async (request) =>
+    isDown() ? { status: 503, body: {} } : await context.cluster.send(request);
+  const steps: string[] = [];
+  await movePod({ ...context, cluster: { ...context.cluster, send } }, pod.move, ({ kind }) => steps.push(kind));
+  assert.deepEqual([steps.includes('restart'), steps.includes('recover')], [false, true]);
+});

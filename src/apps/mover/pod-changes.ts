@@ -74,6 +74,7 @@ export class PodChanges {
         });
       case 'recover':
       case 'recover-again':
+      case 'recover-late':
         return await this.#recover(pod);
       case 'drain':
       case 'close':

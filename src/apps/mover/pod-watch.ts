@@ -18,6 +18,9 @@ interface Call {
   readonly began: Began;
 }
 
+/** A longer time between two observations is an interruption. */
+const interruptionMs = 5000;
+
 export class PodWatch {
   readonly #observer: Observer;
   readonly #readiness: Readiness;
@@ -25,8 +28,13 @@ export class PodWatch {
   readonly #defects: DefectCheck;
   /** The first reason why the new proxy has failed. Later observations no longer show it. */
   #failed: string | undefined;
+  readonly #nowMs: () => number;
+  /** The end of the last observation. */
+  #observedAtMs: number | undefined;
+  #resumedAtMs: number | undefined;
 
   constructor(ports: PodPorts, context: MoveContext, move: PodMove) {
+    this.#nowMs = context.nowMs;
     this.#observer = new Observer(ports, move.destination, context.nowMs);
     this.#readiness = new Readiness(context, move);
     this.#agents = new AgentCheck(ports, move);
@@ -34,6 +42,7 @@ export class PodWatch {
   }
 
   async observe(pod: Pod, call: Call): Promise<HandoverFacts> {
+    if (this.#nowMs() - (this.#observedAtMs ?? this.#nowMs()) >= interruptionMs) this.#resumedAtMs = this.#nowMs();
     const { own: observed, bridges: all, failedPullMs } = await this.#observer.observe(pod);
     // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
     const effective = all.filter(({ name, problem }) => problem === undefined || name === call.started);
@@ -47,7 +56,9 @@ export class PodWatch {
       readiness: this.#readiness.observe(pod, own),
     };
     this.#failed ??= passingFailure(seen);
-    return { ...seen, failedPullMs, failure: this.#failed ?? unexpectedEnd(pod, call) };
+    this.#observedAtMs = this.#nowMs();
+    const resumedMs = this.#resumedAtMs === undefined ? undefined : this.#observedAtMs - this.#resumedAtMs;
+    return { ...seen, failedPullMs, resumedMs, failure: this.#failed ?? unexpectedEnd(pod, call) };
   }
 
   /** A bridge can keep the pod ready only if its agent works. */

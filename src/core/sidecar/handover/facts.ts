@@ -54,6 +54,8 @@ export interface HandoverFacts {
   readonly failure?: string | undefined;
   /** Set while the pod's own proxy is ready and the pod is not. `missing`: the move still waits for it. `lost`: the time is over. */
   readonly readiness?: 'missing' | 'lost' | undefined;
+  /** The time since the observations last continued after an interruption, such as an outage of the API server. */
+  readonly resumedMs?: number | undefined;
   /** How long the kubelet's report about failed pulls of bridges has not changed. Undefined if no pull has failed. */
   readonly failedPullMs?: number | undefined;
 }

@@ -248,6 +248,21 @@ test('a second recovery has its own time, and the move stops if the proxy keeps 
   assert.deepEqual([kindAt(61_000), kindAt(120_000)], ['wait', 'stopped']);
 });
 
+for (const [readiness, lateMs, nowMs, expected] of [
+  ['lost', undefined, 100_000, 'wait'],
+  ['lost', undefined, 122_000, 'recover-late'],
+  [undefined, undefined, 122_000, 'stopped'],
+  ['lost', 122_000, 150_000, 'wait'],
+  ['lost', 122_000, 182_000, 'stopped'],
+] as const)
+  test(`a proxy that keeps the new control plane, with readiness ${readiness} and a third recovery at ${lateMs}: ${expected} at ${nowMs} ms`, () => {
+    const facts = { own: { ...podWithOldProxy().own, isMixed: true }, bridges: [], failure: 'it ended', readiness };
+    const began = new Map(
+      Object.entries({ recover: 0, 'recover-again': 2000, ...(lateMs && { 'recover-late': lateMs }) }),
+    );
+    assert.equal(nextStep(facts, { began, policy: usualPolicy, nowMs }).kind, expected);
+  });
+
 test('an earlier bridge stays open until the new one has proved that it works', () => {
   const old = podWithOldProxy().own;
   const kindWith = (readyMs: number) => {

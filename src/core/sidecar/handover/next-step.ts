@@ -6,9 +6,10 @@
 // At each moment at least one of the two accepts connections. The old proxy accepts them until the bridge has proved that it works. A closed
 // proxy still asks the clients of its connections to reconnect; it is not needed when no more requests arrive. If the bridge fails when the pod's
 // own proxy is closed already, that one restarts at once as it was before (`recover`).
-import { awaitRestart, endClosed } from './await-restart.ts';
-import { awaitStart, retireUnneeded, stopIfWaiting } from './await-start.ts';
+import { awaitRestart } from './await-restart.ts';
+import { awaitStart, retireUnneeded } from './await-start.ts';
 import { type HandoverFacts, type ProxyFacts, restartFailure } from './facts.ts';
+import { fail, reasonOf, recovered } from './recovery.ts';
 import { closeAgain, closeOutdated, endServing, retireAll } from './retire.ts';
 import { type Clock, isWithin, type Step } from './step.ts';
 import { awaitSecondTrial, awaitTrial } from './trial.ts';
@@ -22,7 +23,7 @@ export function nextStep(facts: HandoverFacts, clock: Clock): Step {
   if (own.isNew && own.isOpen && (own.isReady || isRetiring)) {
     const waiting = isRetiring ? undefined : awaitSettling(facts, clock);
     const retiring = waiting ?? retireUnneeded(facts, clock);
-    return retiring ?? awaitPod(facts, clock) ?? awaitSecondTrial(clock) ?? { kind: 'done' };
+    return retiring ?? awaitPod(facts, clock) ?? awaitSecondTrial(facts, clock) ?? { kind: 'done' };
   }
   const bridge = bridges.find(({ isNew, isOpen }) => isNew && isOpen);
   // Ephemeral containers cannot be removed from a pod, so a call adds only one.
@@ -107,7 +108,7 @@ function handOver(facts: HandoverFacts, bridge: ProxyFacts, clock: Clock): Step 
   const waiting = awaitPod(facts, clock) ?? awaitProof([own, ...others], bridge, clock);
   const retiring = waiting ?? retireAll(others, clock, own);
   return (
-    retiring ?? awaitTrial(own, clock) ?? awaitKubelet(own, clock) ?? awaitAnswer(own, clock) ?? { kind: 'restart' }
+    retiring ?? awaitTrial(facts, clock) ?? awaitKubelet(own, clock) ?? awaitAnswer(own, clock) ?? { kind: 'restart' }
   );
 }
 
@@ -152,45 +153,4 @@ function keepEarlierBridge(facts: HandoverFacts, clock: Clock): Step | undefined
   if (!earlier.some(serves)) return undefined;
   const because = `the second proxy of its last move still serves the pod, because ${reasonOf(facts, clock)}`;
   return endServing(failing, clock) ?? { kind: 'stopped', because, keepsEarlier: true };
-}
-
-/** The pod's own proxy restarts as it was before the move, because the new one does not start, or the bridge has ended. */
-function recovered(facts: HandoverFacts, clock: Clock): Step {
-  const { own } = facts;
-  const hasTime = isWithin(clock.began.has('recover-again') ? 'recover-again' : 'recover', clock.policy.startMs, clock);
-  // An earlier call has set the image, so the kubelet still ends this container.
-  if (own.isOutdated === true && own.isReady) return { kind: 'stopped', because: restartFailure(own) };
-  // The new image can get ready just after its time was over. The kubelet then ends that container.
-  const isEnding = hasTime && own.mayBeOutdated === true && clock.began.has('restart');
-  if (own.isMixed === true && own.isOpen && own.isReady && !clock.began.has('restart'))
-    return stillMixed(facts, hasTime, clock);
-  if (own.isOpen && own.isReady && !isEnding) return fail(facts, clock);
-  if (hasTime) return endClosed(own, 'recover', clock) ?? { kind: 'wait', until: "the pod's own proxy is ready again" };
-  const because = `${reasonOf(facts, clock)}. Its own proxy does not get ready either`;
-  return {
-    kind: 'stopped',
-    because: `${because}${own.problem ? ` (${own.problem})` : ''}. If that lasts, replace the pod`,
-    isFinal: true,
-  };
-}
-
-/** A proxy that was already starting at the first `recover` has read the new address, and needs a second one. */
-function stillMixed(facts: HandoverFacts, hasTime: boolean, clock: Clock): Step {
-  if (!isWithin('recover', facts.own.readyMs, clock) && !clock.began.has('recover-again'))
-    return { kind: 'recover-again' };
-  if (hasTime) return { kind: 'wait', until: "the pod's own proxy is ready again" };
-  const because = `${reasonOf(facts, clock)}. Its own proxy has restarted with the new control plane, so replace the pod`;
-  return endServing(facts.bridges, clock) ?? { kind: 'stopped', because, isFinal: true };
-}
-
-function fail(facts: HandoverFacts, clock: Clock): Step {
-  const step = endServing(facts.bridges, clock) ?? stopIfWaiting(facts, clock);
-  return step ?? { kind: 'failed', because: reasonOf(facts, clock) };
-}
-
-function reasonOf({ own, bridges, failure }: HandoverFacts, { began }: Clock): string {
-  if (failure !== undefined) return failure;
-  if (began.has('restart')) return restartFailure(own);
-  const problem = bridges.find((each) => each.problem !== undefined)?.problem;
-  return problem ?? 'the new proxy does not use the new control plane, or does not accept connections';
 }

@@ -7,8 +7,8 @@ export type Step =
   | { readonly kind: 'forbid-start' }
   /** The pod's own proxy restarts with the destination's image. */
   | { readonly kind: 'restart' }
-  /** It restarts with the image and the control plane that it had before. `recover-again` is the second attempt. */
-  | { readonly kind: 'recover' | 'recover-again' }
+  /** It restarts with the image and the control plane that it had before. `recover-again` and `recover-late` are further attempts. */
+  | { readonly kind: 'recover' | 'recover-again' | 'recover-late' }
   | { readonly kind: 'drain' | 'close' | 'end'; readonly proxy: string }
   /** `isLong`: that can take many minutes, so the mover's rollback of other pods does not wait for it. */
   | { readonly kind: 'wait'; readonly until: string; readonly isLong?: true }

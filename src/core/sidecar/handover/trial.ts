@@ -6,15 +6,26 @@ import { type Clock, isWithin, type Step, stepKey } from './step.ts';
  * The trial before the restart; see `trialMarks` for when it begins. Each idle connection of a pool brings one more request to the old proxy,
  * and a probe that passes because of it proves nothing.
  */
-export function awaitTrial(own: ProxyFacts, clock: Clock): Step | undefined {
+export function awaitTrial(facts: HandoverFacts, clock: Clock): Step | undefined {
+  const { own } = facts;
   const { trialMs, connectionsMs } = clock.policy;
   const isPooled = wasUsed(own, trialMs) && isWithin(`close ${own.name}`, connectionsMs, clock);
-  return isPooled || isWithin('trial', trialMs, clock) ? waiting(clock) : undefined;
+  return isPooled || isWithin('trial', trialMs, clock) || mayBeStale(facts, clock) ? waiting(clock) : undefined;
 }
 
 /** The trial after a restart that has cut connections. */
-export function awaitSecondTrial(clock: Clock): Step | undefined {
-  return clock.began.has('cut') && isWithin('cut', clock.policy.trialMs, clock) ? waiting(clock) : undefined;
+export function awaitSecondTrial(facts: HandoverFacts, clock: Clock): Step | undefined {
+  if (!clock.began.has('cut')) return undefined;
+  return isWithin('cut', clock.policy.trialMs, clock) || mayBeStale(facts, clock) ? waiting(clock) : undefined;
+}
+
+/** A kubelet repeats a failed report of a pod's status every 10 s. */
+const staleMs = 15_000;
+
+/** Whether the pod may have become unready during an outage of the API server, and its status does not show that yet. */
+function mayBeStale({ own, resumedMs = staleMs }: HandoverFacts, clock: Clock): boolean {
+  const { trialMs, connectionsMs } = clock.policy;
+  return trialMs > 0 && resumedMs < staleMs && isWithin(`close ${own.name}`, connectionsMs + flappingMs, clock);
 }
 
 const wasUsed = ({ isOpen, quietMs }: ProxyFacts, withinMs: number): boolean => !isOpen && quietMs < withinMs;
@@ -23,7 +34,7 @@ function waiting({ policy }: Clock): Step {
   return { kind: 'wait', until: `the application has stayed ready for ${policy.trialMs / 1000} s`, isLong: true };
 }
 
-/** A pod whose readiness keeps changing does not prolong its trial for more than this. */
+/** A pod whose readiness keeps changing, or that often cannot be read, does not prolong its trial for more than this. */
 const flappingMs = 600_000;
 
 /**
