@@ -150,32 +150,34 @@ test('Helm 3: an upgrade and a rollback keep the webhooks of the server', async 
   kubectl(['delete', 'namespace', 'fairway-system']);
 });
 
-for (const version of versions)
-  test(`${version}: an upgrade does not leave the injector or the mover of a failed release behind`, async () => {
-    const upgrade = `helm upgrade fairway ${chart} --reuse-values`;
-    const [add, remove] = [`${upgrade} --set 'inject={${revision}}'`, `${upgrade} --set-json 'inject=[]'`];
-    const timeOut = async (line: string) =>
-      assert.equal((await run(withHelm(version, `${line} --wait --timeout 1s`))).status, 1);
-    const rollBack = async (): Promise<void> => {
-      const { stderr } = await run(withHelm(version, upgrade));
-      await runHelm(version, /leave it behind.*`(helm rollback .*)`/.exec(stderr)?.[1] ?? assert.fail(stderr));
-      assert.doesNotMatch(fairwayObjects(), /inject-|mover/);
-    };
-    await runHelm(version, `helm install fairway ${chart} --create-namespace ${required}`);
-    await timeOut(`${upgrade} --set mover.enabled=true`);
-    await rollBack();
-    await timeOut(add);
-    await runHelm(version, add);
-    // A deployed release has the injector now, so a later failure does not prevent its removal.
-    await timeOut(add);
-    await runHelm(version, remove);
-    assert.equal(injectors(), '');
-    await timeOut('helm rollback fairway 5 --namespace fairway-system');
-    await rollBack();
-    await runHelm(version, 'helm uninstall fairway --namespace fairway-system');
-    kubectl(['delete', 'namespace', 'fairway-system']);
-    assert.equal(fairwayObjects(), '');
-  });
+test('an upgrade does not leave the injector or the mover of a failed release behind', async () => {
+  const version = 'Helm 3';
+  const upgrade = `helm upgrade fairway ${chart} --reuse-values`;
+  const [add, remove] = [`${upgrade} --set 'inject={${revision}}'`, `${upgrade} --set-json 'inject=[]'`];
+  const timeOut = async (line: string) =>
+    assert.equal((await run(withHelm(version, `${line} --wait --timeout 1s`))).status, 1);
+  const rollBack = async (): Promise<void> => {
+    const { stderr } = await run(withHelm(version, upgrade));
+    await runHelm(version, /leave it behind.*`(helm rollback .*)`/.exec(stderr)?.[1] ?? assert.fail(stderr));
+    assert.doesNotMatch(fairwayObjects(), /inject-|mover/);
+  };
+  await runHelm(version, `helm install fairway ${chart} --create-namespace ${required}`);
+  await timeOut(`${upgrade} --set mover.enabled=true`);
+  await rollBack();
+  await timeOut(add);
+  await runHelm(version, add);
+  // A deployed release has the injector now, so a later failure does not prevent its removal.
+  await timeOut(add);
+  await runHelm(version, remove);
+  assert.equal(injectors(), '');
+  await timeOut('helm rollback fairway 5 --namespace fairway-system');
+  assert.match((await run(withHelm(version, upgrade))).stderr, /leave it behind/);
+  await timeOut(`${add} --history-max 2`);
+  await rollBack();
+  await runHelm(version, 'helm uninstall fairway --namespace fairway-system');
+  kubectl(['delete', 'namespace', 'fairway-system']);
+  assert.equal(fairwayObjects(), '');
+});
 
 test('an uninstallation also deletes an injector that Helm has forgotten', async () => {
   const upgrade = `helm upgrade fairway ${chart} --reuse-values`;

@@ -118,15 +118,19 @@
 {{- if eq (dig "annotations" "meta.helm.sh/release-name" "" $object) $.Release.Name }}
 {{- $deployed := 0 }}
 {{- $creator := 0 }}
+{{- $versions := list }}
 {{- range (lookup "v1" "Secret" $.Release.Namespace "").items }}
 {{- $labels := default dict .metadata.labels }}
 {{- if and (eq (get $labels "owner") "helm") (eq (get $labels "name") $.Release.Name) }}
+{{- $versions = append $versions (int64 $labels.version) }}
 {{- if eq $labels.status "deployed" }}{{ $deployed = max $deployed $labels.version }}{{ end }}
 {{- if le .metadata.creationTimestamp $object.creationTimestamp }}{{ $creator = max $creator $labels.version }}{{ end }}
 {{- end }}
 {{- end }}
-{{- if and $deployed (gt $creator $deployed) }}
-{{- fail (printf "a failed release has created %s, and this upgrade may leave it behind: %s, or first run `helm rollback %s %d --namespace %s`" $object.name $remedy $.Release.Name $deployed $.Release.Namespace) }}
+{{- /* After many failures, Helm has deleted the first failed releases. */}}
+{{- $isPruned := and (eq $creator $deployed) (gt $.Release.Revision (add $deployed 1)) (not (has (add $deployed 1) $versions)) }}
+{{- if and $deployed (or (gt $creator $deployed) $isPruned) }}
+{{- fail (printf "%s may be from a failed release, and this upgrade would leave it behind: first run `helm rollback %s %d --namespace %s`, or %s" $object.name $.Release.Name $deployed $.Release.Namespace $remedy) }}
 {{- end }}
 {{- end }}
 {{- end }}
