@@ -55,3 +55,11 @@ test('a trial that ends during an outage of the API server waits for the next re
   await movePod({ ...context, cluster: { ...context.cluster, send } }, pod.move, ({ kind }) => steps.push(kind));
   assert.deepEqual([steps.includes('restart'), steps.includes('recover')], [false, true]);
 });
+
+test('an API server that is always slow prolongs a trial only for a limited time', async () => {
+  const pod = new SimulatedPod({ hasProbe: true });
+  const context = pod.context();
+  const send: Cluster['send'] = (request) => context.sleep(5000).then(() => context.cluster.send(request));
+  const { kind } = await movePod({ ...context, cluster: { ...context.cluster, send } }, pod.move, () => {});
+  assert.ok(kind === 'done' && context.nowMs() < 400_000, `${kind} after ${context.nowMs()} ms`);
+});

@@ -15,6 +15,7 @@ import {
 import type { Problem } from '../../core/std/errors.ts';
 import { pinnedImageOf } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { skipIfTransient } from '../shared/skipped-check.ts';
 import type { PodMove } from './move-context.ts';
 import { undoneByRestart } from './new-pod.ts';
 import { readController } from './pod-controller.ts';
@@ -30,7 +31,13 @@ interface Request {
   readonly stuck?: StuckPods | undefined;
 }
 
+/** A failed read stops only an upgrade, because the mover refuses that after some warnings. */
 export async function readWarnings(cluster: Cluster, pod: Pod, move: PodMove, request: Request) {
+  const warnings = readAll(cluster, pod, move, request);
+  return await (move.isRescue === true ? warnings.catch(skipIfTransient) : warnings);
+}
+
+async function readAll(cluster: Cluster, pod: Pod, move: PodMove, request: Request): Promise<readonly Problem[]> {
   const { revision, stuck, isMover } = request;
   // The mover needs no warning of the kubelet's back-off, because it continues such a move by itself.
   const nowMs = isMover ? undefined : request.nowMs;

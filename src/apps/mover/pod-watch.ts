@@ -42,7 +42,6 @@ export class PodWatch {
   }
 
   async observe(pod: Pod, call: Call): Promise<HandoverFacts> {
-    if (this.#nowMs() - (this.#observedAtMs ?? this.#nowMs()) >= interruptionMs) this.#resumedAtMs = this.#nowMs();
     const { own: observed, bridges: all, failedPullMs } = await this.#observer.observe(pod);
     // A bridge of an earlier call whose image cannot be pulled stays listed. It is not needed, because each call can start its own.
     const effective = all.filter(({ name, problem }) => problem === undefined || name === call.started);
@@ -56,9 +55,14 @@ export class PodWatch {
       readiness: this.#readiness.observe(pod, own),
     };
     this.#failed ??= passingFailure(seen);
-    this.#observedAtMs = this.#nowMs();
-    const resumedMs = this.#resumedAtMs === undefined ? undefined : this.#observedAtMs - this.#resumedAtMs;
-    return { ...seen, failedPullMs, resumedMs, failure: this.#failed ?? unexpectedEnd(pod, call) };
+    return { ...seen, failedPullMs, resumedMs: this.#resumedMs(), failure: this.#failed ?? unexpectedEnd(pod, call) };
+  }
+
+  #resumedMs(): number | undefined {
+    const nowMs = this.#nowMs();
+    if (nowMs - (this.#observedAtMs ?? nowMs) >= interruptionMs) this.#resumedAtMs = nowMs;
+    this.#observedAtMs = nowMs;
+    return this.#resumedAtMs === undefined ? undefined : nowMs - this.#resumedAtMs;
   }
 
   /** A bridge can keep the pod ready only if its agent works. */

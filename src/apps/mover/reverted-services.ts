@@ -1,5 +1,5 @@
 // Finds a Service that a move has to publish, and that a GitOps controller may change back. The move notices that only before the restart.
-import { isDeleted, isPodReady, type Pod, restartPermission, servicesOf } from '../../core/sidecar/handover/index.ts';
+import { isDeleted, type Pod, restartPermission, servicesOf } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { type JsonObject, objectAt, objectsAt, parseObject, textAt, valueAt } from '../../core/std/json.ts';
 import type { Cluster } from '../../ports/cluster.ts';
@@ -7,6 +7,7 @@ import { leanPod, leanService } from './lean-objects.ts';
 import { listAt } from './list-at.ts';
 
 const field = 'publishNotReadyAddresses';
+const ready = { type: 'Ready', status: 'True' };
 const lastAppliedKey = 'kubectl.kubernetes.io/last-applied-configuration';
 
 export async function readRevertedServices(cluster: Cluster, namespace: string, pod: Pod): Promise<readonly Problem[]> {
@@ -14,8 +15,9 @@ export async function readRevertedServices(cluster: Cluster, namespace: string, 
   const keep = (service: JsonObject) => (isKeptUnpublished(service) ? leanService(service) : undefined);
   const services = servicesOf(pod, await listAt(cluster, `${path}/services`, keep));
   if (services.length === 0) return [];
-  // The Service may be published after the other pods have got ready, or have ended.
-  const pods = (await listAt(cluster, `${path}/pods`, leanPod)).filter((each) => isPodReady(each) && !isDeleted(each));
+  // Before the restart, the move waits until the other pods have got ready, or have ended.
+  const staying = (await listAt(cluster, `${path}/pods`, leanPod)).filter((each) => !isDeleted(each));
+  const pods = staying.map((each) => ({ ...each, status: { ...each.status, conditions: [ready] } }));
   const permission = restartPermission(pod, { pods, services, restarting: new Set(), nowMs: Number.POSITIVE_INFINITY });
   return (permission.kind === 'publish' ? permission.services : []).map(({ metadata: { name } }) => ({
     code: 'service-reverted',

@@ -1,5 +1,6 @@
 // Creates, lists and releases holds.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { skippedCheck } from '../../apps/shared/skipped-check.ts';
 import { spanMs } from '../../core/rollout/fleet-file/index.ts';
 import {
   activeHolds,
@@ -92,8 +93,7 @@ function stopsNewPods({ code, severity }: Problem): boolean {
 
 /** The hold is stored, so an error here must not look like its failure. */
 function unchecked(error: unknown): readonly Problem[] {
-  const message = `cannot check the running pods: ${error instanceof Error ? error.message : String(error)}`;
-  return [{ code: 'check-skipped', severity: 'warning', message }];
+  return [skippedCheck(error instanceof Error ? error : { message: String(error) })];
 }
 
 function durationOf({ for: text }: SetFlags): number {

@@ -1,5 +1,6 @@
 // Warnings about the revision to which the pods of a namespace move.
 import type { Prepared, Wanted } from '../../apps/mover/prepare.ts';
+import { skipIfTransient } from '../../apps/shared/skipped-check.ts';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { revisionName } from '../../core/workload/index.ts';
@@ -27,7 +28,7 @@ export class RevisionWarnings {
   }
 
   ofSettings(candidates: readonly Candidate[]): Promise<readonly Problem[]> {
-    return warnOfSkippedChecks(this.#cluster, () => this.#readDifferences(candidates.flatMap(changeOf)));
+    return this.#readDifferences(candidates.flatMap(changeOf)).catch(skipIfTransient);
   }
 
   /** A moved pod keeps the kind and the size of its sidecar, so a move does not show whether new pods work. */

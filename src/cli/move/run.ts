@@ -10,6 +10,7 @@ import { ProvenProxies } from '../../apps/mover/proven-proxies.ts';
 import { RestartGate } from '../../apps/mover/restart-gate.ts';
 import { StartLimit } from '../../apps/mover/start-limit.ts';
 import { readStuckPods } from '../../apps/mover/stuck-pods.ts';
+import { skipIfTransient } from '../../apps/shared/skipped-check.ts';
 import { remoteFindings } from '../../core/admission/injectors/index.ts';
 import { mostFailures } from '../../core/progress/index.ts';
 import { describeHold } from '../../core/rollout/hold/index.ts';
@@ -26,7 +27,6 @@ import type { Io } from '../shared/io.ts';
 import { noneIfForbidden } from '../shared/list-objects.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import { withRetries } from '../shared/send-request.ts';
-import { warnOfSkippedChecks } from '../shared/skipped-checks.ts';
 import { chooseNamespaces } from './choose-namespaces.ts';
 import { allowConfigLoss, refuseConfigLoss } from './config-loss.ts';
 import type { MoveFlags } from './flags.ts';
@@ -46,7 +46,8 @@ export async function run(workloads: readonly string[], flags: MoveFlags, io: Io
   const connection = await connectCluster(flags, io);
   const { signal, onInterrupt, done } = interruptions();
   try {
-    writeProblems(remoteFindings(await configurationsOf(connection).catch(noneIfForbidden)), io);
+    const configurations = configurationsOf(connection).catch(noneIfForbidden);
+    writeProblems(await configurations.then(remoteFindings, skipIfTransient), io);
     const readSelectors = revisionSelectors(connection, io.nowMs, { onUnread: unreadRootWarner(io) });
     const warnings = new RevisionWarnings(connection);
     const shared = { cluster: withRetries(connection), proven: new ProvenProxies(), readSelectors, warnings };
@@ -125,7 +126,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, stuck, isRetired: read?.rules.isRetired };
   const candidates = await inBatches(pods, (pod) => prepare(pod, wanted, call, io));
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? pod.metadata.name : []));
-  writeProblems(await warnOfSkippedChecks(cluster, (each) => readAutoscalerWarnings(each, namespace, moving)), io);
+  writeProblems(await readAutoscalerWarnings(cluster, namespace, moving).catch(skipIfTransient), io);
   if (!isBack) writeProblems(await call.warnings.ofSettings(candidates), io);
   await moveOrShow(candidates, context, call);
   call.warnings.remember(candidates, wanted);

@@ -1,4 +1,6 @@
 // Most checks find no risk if a read or a dry run is refused. This reports the refusals that were failures of the API server.
+import { loginHint } from '../../apps/shared/login-hint.ts';
+import { skipIfTransient, skippedCheck, skippedCode } from '../../apps/shared/skipped-check.ts';
 import { isTooLong } from '../../core/admission/reflector/index.ts';
 import { type Problem, TransientError } from '../../core/std/errors.ts';
 import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
@@ -6,42 +8,35 @@ import type { ApiServer, ClusterRequest, ClusterResponse } from '../../ports/clu
 import { isServerFailure } from './post-dry-run.ts';
 import { failureText } from './send-request.ts';
 
-const code = 'check-skipped';
+type Failures = Map<string, Parameters<typeof skippedCheck>[0]>;
 
 /** Runs checks, and adds one warning if the last attempt of a request has failed. A TransientError becomes that warning, so that a rollback goes on. */
 export async function warnOfSkippedChecks<T extends ApiServer>(
   cluster: T,
   check: (cluster: T) => Promise<readonly Problem[]>,
 ): Promise<readonly Problem[]> {
-  const failures = new Map<string, string>();
+  const failures: Failures = new Map();
   const send = (request: ClusterRequest) => sendAndRecord(cluster, request, failures);
-  const problems = await check({ ...cluster, send }).catch((error: unknown) => {
-    if (!(error instanceof TransientError)) throw error;
-    return [skipped(error.message)];
-  });
+  const problems = await check({ ...cluster, send }).catch(skipIfTransient);
   const [failure] = failures.values();
-  if (failure === undefined || problems.some((each) => each.code === code)) return problems;
-  return [...problems, skipped(failure)];
+  if (failure === undefined || problems.some(({ code }) => code === skippedCode)) return problems;
+  return [...problems, skippedCheck(failure)];
 }
 
 /** @param failures by request: why its last attempt has failed */
-async function sendAndRecord(cluster: ApiServer, request: ClusterRequest, failures: Map<string, string>) {
+async function sendAndRecord(cluster: ApiServer, request: ClusterRequest, failures: Failures) {
   const key = JSON.stringify(request);
   const response = await cluster.send(request).catch((error: unknown) => {
     // A list that is too long is repeated with smaller pages.
-    if (error instanceof TransientError && !isTooLong(error)) failures.set(key, error.message);
+    if (error instanceof TransientError && !isTooLong(error)) failures.set(key, error);
     throw error;
   });
-  if (hasFailed(request, response)) failures.set(key, failureText(request, response));
+  const hint = response.status === 401 ? loginHint : undefined;
+  if (hasFailed(request, response)) failures.set(key, { message: failureText(request, response), hint });
   else failures.delete(key);
   return response;
 }
 
 function hasFailed({ method }: ClusterRequest, response: ClusterResponse): boolean {
   return response.status === 401 || (method === 'POST' ? isServerFailure(response) : isBusyOrFailing(response.status));
-}
-
-function skipped(cause: string): Problem {
-  const hint = 'a risk may be missing here; repeat the command when the API server answers again';
-  return { code, severity: 'warning', message: `a check was skipped: ${cause}`, hint };
 }

@@ -33,7 +33,7 @@ export interface PolicyTable {
   readonly selecting: Readonly<Record<string, string>>;
   /** The selectors of Services that contain the revision label, by "namespace/revision": "a=1,b=2;a=3". Labels contain none of these separators. */
   readonly services: Readonly<Record<string, string>>;
-  /** The custom kinds whose selectors are known, as "group/Kind". Pods of other custom kinds keep their label. */
+  /** The custom kinds whose selecting owners are all in `selecting`, as "group/Kind". Pods of other custom kinds keep their label. */
   readonly kinds: Readonly<Record<string, string>>;
 }
 

@@ -36,7 +36,7 @@ const kubeletLagMs = 120_000;
 function stillMixed(facts: HandoverFacts, hasTime: boolean, clock: Clock): Step {
   if (!isWithin('recover', facts.own.readyMs, clock) && !clock.began.has('recover-again'))
     return { kind: 'recover-again' };
-  // The kubelet delays a third restart, so a pod that is ready does not get one.
+  // The kubelet delays a third restart, so a pod that is ready does not get one. A bridge stays meanwhile, and answers liveness probes.
   if (facts.readiness !== undefined && clock.began.has('recover-again') && !clock.began.has('recover-late'))
     return isWithin('recover-again', kubeletLagMs, clock)
       ? { kind: 'wait', until: 'the kubelet has seen the old control plane', isLong: true }

@@ -10,22 +10,23 @@ export function awaitTrial(facts: HandoverFacts, clock: Clock): Step | undefined
   const { own } = facts;
   const { trialMs, connectionsMs } = clock.policy;
   const isPooled = wasUsed(own, trialMs) && isWithin(`close ${own.name}`, connectionsMs, clock);
-  return isPooled || isWithin('trial', trialMs, clock) || mayBeStale(facts, clock) ? waiting(clock) : undefined;
+  return isPooled || isRunning('trial', facts, clock) ? waiting(clock) : undefined;
 }
 
 /** The trial after a restart that has cut connections. */
 export function awaitSecondTrial(facts: HandoverFacts, clock: Clock): Step | undefined {
-  if (!clock.began.has('cut')) return undefined;
-  return isWithin('cut', clock.policy.trialMs, clock) || mayBeStale(facts, clock) ? waiting(clock) : undefined;
+  return clock.began.has('cut') && isRunning('cut', facts, clock) ? waiting(clock) : undefined;
 }
 
 /** A kubelet repeats a failed report of a pod's status every 10 s. */
 const staleMs = 15_000;
+/** A move gives up after an outage of a minute. An API server that is only slow must not prolong a trial for much more. */
+const longestOutageMs = 90_000;
 
-/** Whether the pod may have become unready during an outage of the API server, and its status does not show that yet. */
-function mayBeStale({ own, resumedMs = staleMs }: HandoverFacts, clock: Clock): boolean {
-  const { trialMs, connectionsMs } = clock.policy;
-  return trialMs > 0 && resumedMs < staleMs && isWithin(`close ${own.name}`, connectionsMs + flappingMs, clock);
+/** The pod may have become unready during an outage of the API server, and its status may not show that yet. */
+function isRunning(trial: 'trial' | 'cut', { resumedMs = staleMs }: HandoverFacts, clock: Clock): boolean {
+  const { trialMs } = clock.policy;
+  return isWithin(trial, trialMs > 0 && resumedMs < staleMs ? trialMs + longestOutageMs : trialMs, clock);
 }
 
 const wasUsed = ({ isOpen, quietMs }: ProxyFacts, withinMs: number): boolean => !isOpen && quietMs < withinMs;
@@ -34,7 +35,7 @@ function waiting({ policy }: Clock): Step {
   return { kind: 'wait', until: `the application has stayed ready for ${policy.trialMs / 1000} s`, isLong: true };
 }
 
-/** A pod whose readiness keeps changing, or that often cannot be read, does not prolong its trial for more than this. */
+/** A pod whose readiness keeps changing does not prolong its trial for more than this. */
 const flappingMs = 600_000;
 
 /**
