@@ -22,3 +22,10 @@ for (const [what, podLabels, isOptedIn, proxies, assumed] of [
     const expected = assumed.map((isAssumed) => ({ namespace: 'shop', from: 'a', to: 'b', isAssumed }));
     assert.deepEqual(idleChanges(snapshot as unknown as Snapshot), expected);
   });
+
+test('a cluster-scoped owner has no idle change', () => {
+  const workloads = [{ namespace: '', podLabels: { 'istio.io/rev': 'a' } }];
+  const [configurations, rules] = [[injectorOf('a'), injectorOf('b')], { revisionOf: () => 'b' }];
+  const snapshot = { configurations, namespaces: [], workloads, rules, proxies: [] };
+  assert.deepEqual(idleChanges(snapshot as unknown as Snapshot), []);
+});

@@ -14,7 +14,10 @@ export function idleChanges(snapshot: Snapshot): readonly IdleChange[] {
   const [injectors, nextRevisionOf] = [injectorsOf(configurations), nextRevisionFinder(snapshot)];
   const busy = new Set(proxies.map(({ workload }) => workload.split('/')[0]));
   const labels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
-  const idle = workloads.filter(({ namespace, isOutside }) => !busy.has(namespace) && isOutside !== true);
+  // A cluster-scoped owner has no namespace for a dry run.
+  const idle = workloads.filter(
+    ({ namespace, isOutside }) => namespace !== '' && !busy.has(namespace) && isOutside !== true,
+  );
   return idle.flatMap(({ namespace, podLabels = {} }) => {
     const [to, own] = [nextRevisionOf(namespace), matching(injectors, labels.get(namespace) ?? {}, podLabels)];
     const isOut = membershipOf({ namespace: { labels: labels.get(namespace) ?? {} } }).kind === 'out';
