@@ -84,15 +84,25 @@ function addressOf({ networkIP, ipv6Address, ipv6AccessConfigs }: NetworkInterfa
 async function setMetadata(call: Call, id: string, tags: Tags, signal: AbortSignal): Promise<void> {
   const [zone, name] = id.split('/');
   const path = `zones/${zone}/instances/${name}`;
-  const { fingerprint, items = [] } = (await call<Instance>(path, signal)).metadata;
+  const { fingerprint, items = [] } = (await call<Instance>(path, signal).catch(unchanged)).metadata;
   const changed = [
     ...items.filter(({ key }) => !Object.hasOwn(tags, key)),
     ...Object.entries(tags).map(([key, value]) => ({ key, value })),
   ];
-  let operation = await call<Operation>(`${path}/setMetadata`, signal, { fingerprint, items: changed });
+  let operation = await call<Operation>(`${path}/setMetadata`, signal, { fingerprint, items: changed }).catch(
+    (error: unknown) =>
+      error instanceof TransientError && error.httpStatus !== undefined ? Promise.reject(error) : unconfirmed(error),
+  );
   while (operation.status !== 'DONE')
     operation = await call<Operation>(`zones/${zone}/operations/${operation.name}/wait`, signal, {}).catch(unconfirmed);
   if (operation.error !== undefined) throw new TransientError(JSON.stringify(operation.error));
+}
+
+/** Nothing has been written, so a time-out must not look like an unconfirmed change. */
+function unchanged(cause: unknown): never {
+  throw new TransientError(`cannot read the instance: ${cause instanceof Error ? cause.message : String(cause)}`, {
+    cause,
+  });
 }
 
 function unconfirmed(error: unknown): never {
@@ -106,7 +116,8 @@ async function send<T>(url: string, request: RequestInit & { readonly signal: Ab
     const text = await response.text();
     if (response.ok) return JSON.parse(text) as T;
     const mayRetry = isBusyOrFailing(response.status) || text.includes('rateLimitExceeded');
-    if (!mayRetry || pauseMs > 8000) throw new TransientError(`HTTP ${response.status}: ${text.slice(0, 300)}`);
+    if (!mayRetry || pauseMs > 8000)
+      throw new TransientError(`HTTP ${response.status}: ${text.slice(0, 300)}`, { httpStatus: response.status });
     await sleep(pauseMs, undefined, { signal: request.signal });
   }
 }

@@ -136,7 +136,7 @@ for (const [name, machines] of [
     const memory = { rejected: new Set<string>() };
     for (let i = 0; i < 5; i++) await runPass(failing, signal, memory);
     const problems = await runPass(failing, signal, memory);
-    assert.deepEqual([tried.size, problems.some(({ stuckGroup }) => stuckGroup)], [machines, name === 'AccessDenied']);
+    assert.deepEqual([tried.size, problems.some(({ stuckGroup }) => stuckGroup)], [machines, true]);
   });
 
 for (const [what, report, message] of [
@@ -223,3 +223,47 @@ for (const [what, bad, isRenamed, broken, code] of [
     for (let i = 0; i < 20; i++) await pass();
     assert.deepEqual(new Set(simulation.vms.map(({ serving }) => serving)), new Set(['1-3']));
   });
+
+test('auto-healing does not hide machines that break between two passes', async () => {
+  const simulation = new Simulation(4);
+  simulation.hasFaults = false;
+  const fresh = simulation.vms[0]?.tags;
+  let [nowMs, count] = [0, 0];
+  const context = { ...simulation.context(async (perform) => perform()), nowMs: () => nowMs };
+  const memory = { rejected: new Set<string>() };
+  for (let i = 0; i < 20; i++, nowMs += 60_000) {
+    const changing = simulation.vms.filter(isChanging);
+    await runPass(context, new AbortController().signal, memory);
+    for (const vm of changing) Object.assign(vm, { id: `${vm.id}+`, tags: fresh });
+    count += changing.length;
+  }
+  assert.equal(count, 2);
+});
+
+test('a pause that begins during the list stops the updates of that pass', async () => {
+  const context = new Simulation(4).context(async (perform) => perform());
+  let isPaused = false;
+  const list = () => context.cloud.list().finally(() => (isPaused = true));
+  const readRules = async () => ({ ...(await context.readRules()), isPaused });
+  const cloud = { list, setTags: () => assert.fail() };
+  assert.deepEqual(await runPass({ ...context, cloud, readRules }, new AbortController().signal), []);
+});
+
+test('a group whose roll-out cannot be recorded is stuck', async () => {
+  const context = new Simulation(0).context(async (perform) => perform());
+  const failing = { ...context, cloud: { ...context.cloud, setTags: () => Promise.reject(lost) } };
+  const memory = { rejected: new Set<string>() };
+  const pass = async () => (await runPass(failing, new AbortController().signal, memory))[0]?.stuckGroup;
+  assert.deepEqual([await pass(), await pass()], [undefined, 'shop/web']);
+});
+
+test('a machine that was launched with the new revision goes back at once to a revision with the same version', async () => {
+  const simulation = new Simulation(1);
+  Object.assign(simulation, { hasFaults: false, target: '1-1-b' });
+  const launched = simulation.vms[0] ?? assert.fail();
+  launched.tags = { ...launched.tags, [tagKeys.revision]: simulation.target };
+  for (let i = 0; i < 8; i++) await simulation.step();
+  simulation.target = '1-1';
+  await simulation.step();
+  assert.match(launched.tags[tagKeys.updating] ?? '', / rollback$/);
+});

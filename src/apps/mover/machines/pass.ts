@@ -8,7 +8,6 @@ import {
   type CrashTimes,
   decideUpdates,
   entryFinder,
-  groupOf,
   healthTest,
   isUpdating,
   type Machine,
@@ -19,7 +18,6 @@ import {
   revisionOf,
   type Starts,
   startFinder,
-  type TagChange,
   type UpdateProblem,
   type UpdateRules,
   type WorkloadEntry,
@@ -28,6 +26,7 @@ import {
 import type { Cloud } from '../../../ports/cloud.ts';
 import type { Log } from '../../../ports/log.ts';
 import { type ReadConfiguration, readConfigurations, withLost } from './lost-configuration.ts';
+import { writeAll } from './write-tags.ts';
 
 export interface Sources {
   readonly cloud: Cloud;
@@ -50,22 +49,14 @@ export interface PassContext extends Sources {
 export interface PassMemory {
   /** The machines whose last change the cloud has rejected, the oldest rejection first. */
   readonly rejected: Set<string>;
+  /** The machines whose last change has failed, also by a time-out. */
+  failed?: ReadonlySet<string | undefined>;
   starts?: Starts;
   broken?: BrokenMachines;
   crashes?: CrashTimes;
 }
 
-/** After a rejection, another machine goes first. After a time-out, the same one does: two writes could exceed `maxUnavailable`. */
-const hints = {
-  rejected: 'remove the cause; the mover tries again',
-  unconfirmed: 'the cloud may still set them, so the next pass tries the same machine',
-} as const;
-
 const reportsAtOnce = 200;
-/** EC2 allows an account ten calls of CreateTags per second. */
-const writePauseMs = 200;
-/** After this time the observed health is too old. The next pass continues. */
-const writingMs = 30_000;
 
 /**
  * @param leadership aborts when this replica is no longer the leader
@@ -83,35 +74,17 @@ export async function runPass(
   memory.crashes = observed.crashes;
   const machines = observed.machines.map((each) => ({ ...each, rejection: turns.get(each.id) }));
   const observedMs = context.nowMs();
+  // A list can take minutes.
+  const { isPaused = false } = await context.readRules();
   memory.broken = rememberBroken(memory.broken, machines, rules.targetOf);
-  const { changes, problems } = decideUpdates(machines, { ...rules, removed: memory.broken.removed }, observedMs);
+  const { removed } = memory.broken;
+  const { changes, problems } = decideUpdates(machines, { ...rules, isPaused, removed }, observedMs);
   const waves = machineWaves(machines, rules, observedMs);
   memory.starts = rememberStarts(starts, waves, rules);
   context.onFound?.({ machineWaves: waves });
-  return [...problems, ...(await writeAll(changes, context, { leadership, rejected, observedMs }))];
-}
-
-interface Writing extends Pick<PassMemory, 'rejected'> {
-  readonly leadership: AbortSignal;
-  readonly observedMs: number;
-}
-
-async function writeAll(changes: readonly TagChange[], context: PassContext, writing: Writing) {
-  const { leadership, rejected, observedMs } = writing;
-  const writes: Promise<UpdateProblem | undefined>[] = [];
-  for (const change of changes.toSorted((a, b) => rankOf(a) - rankOf(b))) {
-    if (leadership.aborted || context.nowMs() - observedMs > writingMs) break;
-    writes.push(write(change, context, leadership, rejected));
-    await context.sleep(writePauseMs);
-  }
-  return (await Promise.all(writes)).flatMap((problem) => problem ?? []);
-}
-
-/** A pass may not have time for all changes. */
-function rankOf({ kind, machine }: TagChange): number {
-  if (machine.rejection !== undefined) return 3;
-  if (kind !== 'begin') return 2;
-  return machine.isHealthy ? 1 : 0;
+  const failures = await writeAll(changes, context, { leadership, rejected, failed: memory.failed, observedMs });
+  memory.failed = new Set(failures.map(({ path }) => path));
+  return [...problems, ...failures];
 }
 
 /** Reads the health last, so that it is newer than a report that the new proxy serves. */
@@ -157,32 +130,4 @@ async function readReports(machines: readonly CloudMachine[], read: Sources['rea
       machines.slice(i, i + reportsAtOnce).map(async ({ id, address }) => reports.set(id, await read(address))),
     );
   return reports;
-}
-
-const messages = {
-  begin: 'update begins',
-  finish: 'update has ended',
-  schedule: 'time of the roll-out recorded',
-  retry: 'rollback will be repeated',
-};
-
-async function write(
-  { kind, machine, tags }: TagChange,
-  { cloud, log }: PassContext,
-  signal: AbortSignal,
-  rejected: Set<string>,
-): Promise<UpdateProblem | undefined> {
-  const wasRejected = rejected.delete(machine.id);
-  try {
-    await cloud.setTags(machine.id, tags, signal);
-    log.info({ machine: machine.id, tags }, messages[kind]);
-    return undefined;
-  } catch (error) {
-    const message = `cannot set the tags: ${error instanceof Error ? error.message : String(error)}`;
-    const problem = { code: 'machine-tags', severity: 'error', path: machine.id, message } as const;
-    if (error instanceof Error && error.name === 'TimeoutError') return { ...problem, hint: hints.unconfirmed };
-    rejected.add(machine.id);
-    const isStuck = wasRejected && kind === 'begin';
-    return { ...problem, hint: hints.rejected, ...(isStuck ? { stuckGroup: groupOf(machine) } : {}) };
-  }
 }

@@ -1,5 +1,12 @@
 // Chooses the machines of one workload group whose updates begin now.
-import { chooseFirstRevisions, isNew, isStarting, isTargetProven, mayBeLaunching } from './first-revision.ts';
+import {
+  chooseFirstRevisions,
+  isAsLaunched,
+  isNew,
+  isStarting,
+  isTargetProven,
+  mayBeLaunching,
+} from './first-revision.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
 import { isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf, updateStartOf } from './machine.ts';
 import {
@@ -71,10 +78,12 @@ function needsUpdate(machine: Machine, target: string): boolean {
 function upgradeTest(group: Group): (machine: Machine) => boolean {
   const { isDue, isInstalled, nowMs } = group;
   const awaitsProof = !isTargetProven(group);
+  // If the successor of a removed machine were upgraded before it is healthy, its failure would not count.
+  const isLaunching = removedIn(group, 'upgrade').length > 0 ? isAsLaunched : mayBeLaunching;
   return (machine) => {
     // A launch template can have the tag of a revision that was removed since. Such a machine does not wait for its turn.
     if (!machine.isHealthy && !isInstalled(revisionOf(machine))) return true;
-    return isDue(machine) && !isStarting(machine, nowMs) && !(awaitsProof && mayBeLaunching(machine));
+    return isDue(machine) && !isStarting(machine, nowMs) && !(awaitsProof && isLaunching(machine));
   };
 }
 
@@ -105,10 +114,13 @@ function chooseUpgrades(candidates: readonly Machine[], group: Group): readonly 
   const unavailable = group.machines.filter(isUnavailable);
   const unhealthy = candidates.filter((each) => !each.isHealthy && !isUpdating(each));
   const unfinished = candidates.filter((each) => isUnavailable(each) && isUpdating(each));
+  const available = withinLimit(candidates.filter(isAvailable), unavailable, group);
+  // After the revision has cost a machine, one healthy machine keeps its proxy.
+  const kept = removedIn(group, 'upgrade').length > 0 ? 1 : 0;
   return [
     ...chooseUnfinished(unfinished, group),
     ...withinLimit(unhealthy, unavailable.filter(isUpdating), group),
-    ...withinLimit(candidates.filter(isAvailable), unavailable, group),
+    ...available.slice(0, Math.max(0, group.machines.length - unavailable.length - kept)),
   ];
 }
 

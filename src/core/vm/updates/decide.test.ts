@@ -56,6 +56,11 @@ const states = {
     tags: { [tagKeys.group]: 'shop/web', [tagKeys.cluster]: 'eu', [tagKeys.revision]: '1-2' },
     report: { isIdle: false, failed },
   },
+  successor: {
+    isHealthy: false,
+    tags: { [tagKeys.group]: 'shop/web', [tagKeys.cluster]: 'eu', [tagKeys.revision]: '1-1' },
+    report: { isIdle: true, serving: '1-1' },
+  },
   rebooted: { isHealthy: false, tags: tagged('1-2'), report: { isIdle: false, failed } },
   justBroken: { isHealthy: false, tags: tagged('1-2', 1), report: { isIdle: true, serving: '1-2' } },
   oldFailed: {
@@ -233,6 +238,21 @@ test('removed machines stop their group only until an update has succeeded', () 
   assert.match(hintOf('old') ?? '', /restart of the mover/);
   assert.deepEqual([hintOf('old', 'upToDate'), hintOf('otherGroup')], [undefined, undefined]);
 });
+
+for (const [names, share, begun, codes] of [
+  [['old'], 1, '', 'group-limit'],
+  [['old', 'old'], 1, '0', ''],
+  [['old', 'old', 'old'], 5, '0,1', 'group-limit'],
+  [['old', 'upToDate'], 1, '0', ''],
+  [['successor', 'old', 'old'], 1, '', 'group-limit'],
+] as const)
+  test(`after an upgraded machine was removed, a group of ${names} with the limit ${share} begins [${begun}]`, () => {
+    const mover = { ...defaultMover, ...limit(share) };
+    const rules = { ...usual, slotOf: () => 0, mover, removed: machinesOf(['justBroken']) };
+    const { changes, problems } = decideUpdates(machinesOf(names), rules, nowMs);
+    const ids = changes.filter(({ kind }) => kind === 'begin').map(({ machine }) => machine.id);
+    assert.deepEqual([ids.join(), problems.map(({ code }) => code).join()], [begun, codes]);
+  });
 
 for (const [left, lost, share, begun, steps = 1] of [
   [18, 2, '10%', 1],

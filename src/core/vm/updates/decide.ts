@@ -7,6 +7,7 @@ import { listNames } from '../../std/list-names.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { chooseMachines } from './choose.ts';
+import { inheritedTagsFinder } from './inherit.ts';
 import {
   type CloudMachine,
   groupOf,
@@ -41,8 +42,8 @@ export interface UpdateRules {
 }
 
 export interface TagChange {
-  /** `schedule` only records when a roll-out began. `retry` prepares another attempt of a rollback. */
-  readonly kind: 'begin' | 'finish' | 'schedule' | 'retry';
+  /** `schedule` only records when a roll-out began. `retry` prepares another attempt of a rollback. `inherit` records the group's previous revision. */
+  readonly kind: 'begin' | 'finish' | 'schedule' | 'retry' | 'inherit';
   readonly machine: Machine;
   readonly tags: Tags;
 }
@@ -81,8 +82,7 @@ export function sortMachines<T extends CloudMachine>(machines: readonly T[], { s
 /** `machines` are whole groups of one namespace, in the order of `sortMachines`. */
 export function decideNamespace(machines: readonly Machine[], target: string, pass: Pass, lastMs?: number): Decision {
   const { nowMs, mover, fleet, removed = [], isInstalled = () => true } = pass;
-  const isMissing = !isInstalled(target);
-  const isPaused = pass.isPaused === true || isMissing;
+  const isPaused = pass.isPaused === true || !isInstalled(target);
   const [limits, recordedMs] = [mover.machines, rolloutStartMs(machines, target, nowMs)];
   const startMs = recordedMs ?? lastMs ?? nowMs;
   const isDue = (machine: Machine): boolean => pass.mayBegin && nowMs >= startMs + delayMsOf(machine, pass);
@@ -90,19 +90,24 @@ export function decideNamespace(machines: readonly Machine[], target: string, pa
     chooseMachines({ name, machines: some, removed, target, fleet, limits, isDue, isInstalled, isPaused, nowMs }),
   );
   const chosen = new Map(choices.flatMap((choice) => choice.chosen));
-  const recording = recordedMs === undefined && !isPaused ? machines.filter((each) => revisionOf(each) !== target) : [];
-  const [first] = recording.sort((a, b) => (a.rejection ?? 0) - (b.rejection ?? 0));
+  const first = recordedMs === undefined && !isPaused ? firstPending(machines, target) : undefined;
   // Each updated machine gets a copy, so that the time remains when machines are replaced.
-  const rollout = rolloutTag(target, startMs);
+  const [rollout, inheritedBy] = [rolloutTag(target, startMs), inheritedTagsFinder(machines, target)];
   const changes = machines.flatMap((machine): TagChange | [] => {
     const to = chosen.get(machine);
     if (to !== undefined)
       return { kind: 'begin', machine, tags: { ...rollout, ...updateTags(machine, to, nowMs, fleet) } };
     if (machine === first) return { kind: 'schedule', machine, tags: rollout };
-    return (isPaused ? undefined : retry(machine, target, startMs, nowMs)) ?? cleanUp(machine, target) ?? [];
+    const retried = isPaused ? undefined : retry(machine, target, startMs, nowMs);
+    return retried ?? cleanUp(machine, target, inheritedBy(machine)) ?? [];
   });
   const problems = choices.flatMap((choice) => choice.problems);
-  return { changes, problems: isMissing ? [notInstalled(machines, target), ...problems] : problems };
+  return { changes, problems: isInstalled(target) ? problems : [notInstalled(machines, target), ...problems] };
+}
+
+function firstPending(machines: readonly Machine[], target: string): Machine | undefined {
+  const pending = machines.filter((each) => revisionOf(each) !== target);
+  return pending.sort((a, b) => (a.rejection ?? 0) - (b.rejection ?? 0))[0];
 }
 
 /** The time from the start of a roll-out until the machine's upgrade is due. */
@@ -134,8 +139,9 @@ function retry(machine: Machine, target: string, startMs: number, nowMs: number)
   return tags && { kind: 'retry', machine, tags };
 }
 
-/** Ends an update, or removes the time of a roll-out that was taken back, so that the next attempt is spread again. */
-function cleanUp(machine: Machine, target: string): TagChange | undefined {
+/** Records a previous revision, ends an update, or removes the time of a roll-out that was taken back, so that the next attempt is spread again. */
+function cleanUp(machine: Machine, target: string, inherited: Tags | undefined): TagChange | undefined {
+  if (inherited !== undefined) return { kind: 'inherit', machine, tags: inherited };
   if (updateOf(machine) === 'arrived' && machine.isHealthy && !awaitsRetryTag(machine, target))
     return { kind: 'finish', machine, tags: { [tagKeys.updating]: '' } };
   const text = machine.tags[tagKeys.rollout] ?? '';

@@ -34,7 +34,8 @@ export function isTargetProven({ machines, target }: Group): boolean {
 }
 
 /** Whether it is unhealthy and the mover has never updated it. Its tag is then usually from a launch template. */
-const isAsLaunched = ({ isHealthy, tags }: Machine): boolean => !isHealthy && tags[tagKeys.updating] === undefined;
+export const isAsLaunched = ({ isHealthy, tags }: Machine): boolean =>
+  !isHealthy && tags[tagKeys.updating] === undefined;
 
 /** Whether its first proxy may be starting, without a failure so far. */
 export function mayBeLaunching(machine: Machine): boolean {

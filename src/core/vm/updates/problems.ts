@@ -3,7 +3,7 @@ import type { Problem } from '../../std/errors.ts';
 import { listNames } from '../../std/list-names.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
 import { isOverdue, isUpdating, type Machine, revisionOf, tagKeys, type UpdateState, updateOf } from './machine.ts';
-import { removedIn } from './removed.ts';
+import { removedBeforeLast, removedIn } from './removed.ts';
 import { hasFailedRollback } from './retry.ts';
 
 export interface UpdateProblem extends Problem {
@@ -36,7 +36,7 @@ export function crashProblem(machine: Machine, { name, target }: Group): UpdateP
   if (machine.isCrashing !== true) return undefined;
   // The message omits the number of crashes, because each new message is logged.
   const message = `the proxy of ${machine.id} has crashed repeatedly in the last hour, after its update to ${target}`;
-  const hint = "read the proxy's log on the machine; if the revision is the cause, go back in rollouts.yml";
+  const hint = `read the proxy's log on the machine; ${backHint}`;
   return { code: 'machine-stuck', severity: 'warning', path: name, stuckGroup: name, message, hint };
 }
 
@@ -89,6 +89,8 @@ export function limitProblems(group: Group, due: readonly Machine[]): readonly U
   const { machines, name: path } = group;
   if (due.length === 0) return [];
   const common = { code: 'group-limit', severity: 'warning', path } as const;
+  const removed = removedBeforeLast(group);
+  if (removed.length > 0) return [{ ...common, stuckGroup: path, ...lastMachineText(group, removed) }];
   if (machines.length > 1 && limitOf(group) >= machines.length)
     return [{ ...common, message: 'maxUnavailable lets all machines change at once', hint: 'lower it in fairway.yml' }];
   // A machine can be unhealthy for a moment during its update.
@@ -96,7 +98,13 @@ export function limitProblems(group: Group, due: readonly Machine[]): readonly U
   if (unhealthy.length < limitOf(group)) return [];
   const message = `updates wait, because machines without a healthy WorkloadEntry use up maxUnavailable: ${namesOf(unhealthy)}`;
   // `machineProblem` reports an unfinished update as stuck, after 30 minutes.
-  return [{ ...common, ...(unhealthy.some(isUpdating) ? {} : { stuckGroup: path }), message, hint: repairHint }];
+  const hint = unhealthy.some((each) => isBroken(each, group)) ? `${backHint}; otherwise ${repairHint}` : repairHint;
+  return [{ ...common, ...(unhealthy.some(isUpdating) ? {} : { stuckGroup: path }), message, hint }];
+}
+
+function lastMachineText(group: Group, removed: readonly Machine[]) {
+  const message = `the last healthy machine is not upgraded, because machines were removed after their update to ${group.target} began: ${namesOf(removed)}`;
+  return { message, hint: `${backHint}; otherwise add a machine${forgetHint(group, removed)}` };
 }
 
 /** @param back the machines that have to go back */
@@ -119,5 +127,6 @@ function forgetHint({ removed }: Group, machines: readonly Machine[]): string {
   return machines.some((each) => removed.includes(each)) ? '. A restart of the mover forgets removed machines' : '';
 }
 
+const backHint = 'if the revision is the cause, go back in rollouts.yml';
 const repairHint = 'repair or stop these machines, or raise maxUnavailable in fairway.yml';
 const namesOf = (machines: readonly Machine[]): string => listNames(machines.map(({ id }) => id));

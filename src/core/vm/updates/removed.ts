@@ -1,8 +1,17 @@
 // Machines that an update has made unhealthy, and that are gone since. A group with auto-healing replaces them, tags included.
 import { type Group, isBroken, limitOf } from './group.ts';
-import { groupOf, isUpdating, type Machine, revisionOf, tagKeys, targetFor, updateStartOf } from './machine.ts';
+import {
+  groupOf,
+  isUpdating,
+  type Machine,
+  revisionOf,
+  tagKeys,
+  targetFor,
+  updateOf,
+  updateStartOf,
+} from './machine.ts';
 
-/** The machines that the change to their namespace's revision has broken, as they were last seen. */
+/** The machines that the change to their namespace's revision has broken, or may be breaking, as they were last seen. */
 export interface BrokenMachines {
   readonly present: readonly Machine[];
   readonly removed: readonly Machine[];
@@ -15,8 +24,10 @@ export function rememberBroken(
   targetOf: (namespace: string) => string | undefined,
 ): BrokenMachines {
   const isCounted = (machine: Machine): boolean => {
-    const target = machine.isHealthy ? undefined : targetFor(machine, targetOf);
-    return target !== undefined && isBroken(machine, { target });
+    // A machine can break and be removed between two passes. That suspicion must not stop a rollback.
+    const isSuspect = machine.isHealthy && updateOf(machine) === 'running' && !updateStartOf(machine).isRollback;
+    const target = machine.isHealthy && !isSuspect ? undefined : targetFor(machine, targetOf);
+    return target !== undefined && isBroken({ ...machine, isHealthy: false }, { target });
   };
   // Compute Engine creates a machine again with the same name, but without the mover's tags.
   const kept = new Set(machines.filter(({ tags }) => tagKeys.updating in tags).map(({ id }) => id));
@@ -40,4 +51,9 @@ export function removedIn(group: Group, kind: 'upgrade' | 'rollback'): readonly 
   // The limit includes the lost machines only after one step. Otherwise it would grow with each further loss.
   const tolerated = mayGoOn ? limitOf(isOneStep ? { ...group, machines: [...machines, ...own] } : group) : 0;
   return own.length <= tolerated || machines.some(hasWorked) ? [] : own;
+}
+
+/** The removed machines, if they are a reason not to upgrade the last healthy machine of the group. */
+export function removedBeforeLast(group: Group): readonly Machine[] {
+  return group.machines.filter(({ isHealthy }) => isHealthy).length === 1 ? removedIn(group, 'upgrade') : [];
 }
