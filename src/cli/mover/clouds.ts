@@ -38,11 +38,11 @@ export async function openClouds(places: readonly string[], io: Surroundings, cl
   };
 }
 
-/** @throws an error with the name TimeoutError if the time is over, whatever the cloud's client calls it */
+/** @throws an error with the name TimeoutError if the time is over, whatever the cloud's client calls it. A TransientError means that nothing was written. */
 async function setTagsInTime(cloud: Cloud, id: string, tags: Tags, signal: AbortSignal): Promise<void> {
   const limited = AbortSignal.any([signal, AbortSignal.timeout(writeTimeoutMs)]);
   await cloud.setTags(id, tags, limited).catch((error: unknown) => {
-    limited.throwIfAborted();
+    if (!(error instanceof TransientError)) limited.throwIfAborted();
     throw error;
   });
 }

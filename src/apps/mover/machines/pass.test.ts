@@ -256,14 +256,3 @@ test('a group whose roll-out cannot be recorded is stuck', async () => {
   const pass = async () => (await runPass(failing, new AbortController().signal, memory))[0]?.stuckGroup;
   assert.deepEqual([await pass(), await pass()], [undefined, 'shop/web']);
 });
-
-test('a machine that was launched with the new revision goes back at once to a revision with the same version', async () => {
-  const simulation = new Simulation(1);
-  Object.assign(simulation, { hasFaults: false, target: '1-1-b' });
-  const launched = simulation.vms[0] ?? assert.fail();
-  launched.tags = { ...launched.tags, [tagKeys.revision]: simulation.target };
-  for (let i = 0; i < 8; i++) await simulation.step();
-  simulation.target = '1-1';
-  await simulation.step();
-  assert.match(launched.tags[tagKeys.updating] ?? '', / rollback$/);
-});

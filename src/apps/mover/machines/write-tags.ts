@@ -52,7 +52,6 @@ const messages = {
   begin: 'update begins',
   finish: 'update has ended',
   schedule: 'time of the roll-out recorded',
-  inherit: 'previous revision of the group recorded',
   retry: 'rollback will be repeated',
 };
 

@@ -46,7 +46,7 @@ export function chooseMachines(group: Group): Choice {
       ...(isStopped ? [stopped(group, failed)] : []),
       ...machines.flatMap((each) => machineProblem(each, group) ?? crashProblem(each, group) ?? []),
       ...lost,
-      ...limitProblems(group, due),
+      ...limitProblems(group, isWaiting || removedIn(group, 'upgrade').length === 0 ? due : pending),
       ...rollbackProblems(group, back),
     ],
   };

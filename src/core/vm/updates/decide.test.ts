@@ -245,6 +245,7 @@ for (const [names, share, begun, codes] of [
   [['old', 'old', 'old'], 5, '0,1', 'group-limit'],
   [['old', 'upToDate'], 1, '0', ''],
   [['successor', 'old', 'old'], 1, '', 'group-limit'],
+  [['successor'], 1, '', 'group-limit'],
 ] as const)
   test(`after an upgraded machine was removed, a group of ${names} with the limit ${share} begins [${begun}]`, () => {
     const mover = { ...defaultMover, ...limit(share) };
@@ -252,6 +253,21 @@ for (const [names, share, begun, codes] of [
     const { changes, problems } = decideUpdates(machinesOf(names), rules, nowMs);
     const ids = changes.filter(({ kind }) => kind === 'begin').map(({ machine }) => machine.id);
     assert.deepEqual([ids.join(), problems.map(({ code }) => code).join()], [begun, codes]);
+  });
+
+for (const [words, ofOthers, expected] of [
+  [' unhealthy', ['1-2-a', undefined], '1-2-a'],
+  [' unhealthy', ['1-2-a', ''], undefined],
+  [' unhealthy rollback', ['1-2-a'], undefined],
+  ['', ['1-2-a'], undefined],
+] as const)
+  test(`the end of an update "${words}" beside machines from [${ofOthers}] records the previous revision ${expected}`, () => {
+    const first = { [tagKeys.previous]: '', [tagKeys.updating]: `2026-01-04T23:59:00Z${words}` };
+    const more = [first, ...ofOthers.map((each) => (each === undefined ? {} : { [tagKeys.previous]: each }))];
+    const machines = machinesOf(['arrived', ...ofOthers.map(() => 'upToDate' as const)]);
+    const all = machines.map((each, i) => ({ ...each, tags: { ...each.tags, ...more[i] } }));
+    const found = decideUpdates(all, usual, nowMs).changes.map(({ kind, tags }) => [kind, tags[tagKeys.previous]]);
+    assert.deepEqual(found, [['finish', expected]]);
   });
 
 for (const [left, lost, share, begun, steps = 1] of [

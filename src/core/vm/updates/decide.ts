@@ -7,7 +7,7 @@ import { listNames } from '../../std/list-names.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { chooseMachines } from './choose.ts';
-import { inheritedTagsFinder } from './inherit.ts';
+import { inheritedTags } from './inherit.ts';
 import {
   type CloudMachine,
   groupOf,
@@ -42,8 +42,8 @@ export interface UpdateRules {
 }
 
 export interface TagChange {
-  /** `schedule` only records when a roll-out began. `retry` prepares another attempt of a rollback. `inherit` records the group's previous revision. */
-  readonly kind: 'begin' | 'finish' | 'schedule' | 'retry' | 'inherit';
+  /** `schedule` only records when a roll-out began. `retry` prepares another attempt of a rollback. */
+  readonly kind: 'begin' | 'finish' | 'schedule' | 'retry';
   readonly machine: Machine;
   readonly tags: Tags;
 }
@@ -92,14 +92,14 @@ export function decideNamespace(machines: readonly Machine[], target: string, pa
   const chosen = new Map(choices.flatMap((choice) => choice.chosen));
   const first = recordedMs === undefined && !isPaused ? firstPending(machines, target) : undefined;
   // Each updated machine gets a copy, so that the time remains when machines are replaced.
-  const [rollout, inheritedBy] = [rolloutTag(target, startMs), inheritedTagsFinder(machines, target)];
+  const rollout = rolloutTag(target, startMs);
   const changes = machines.flatMap((machine): TagChange | [] => {
     const to = chosen.get(machine);
     if (to !== undefined)
       return { kind: 'begin', machine, tags: { ...rollout, ...updateTags(machine, to, nowMs, fleet) } };
     if (machine === first) return { kind: 'schedule', machine, tags: rollout };
     const retried = isPaused ? undefined : retry(machine, target, startMs, nowMs);
-    return retried ?? cleanUp(machine, target, inheritedBy(machine)) ?? [];
+    return retried ?? cleanUp(machine, target, machines) ?? [];
   });
   const problems = choices.flatMap((choice) => choice.problems);
   return { changes, problems: isInstalled(target) ? problems : [notInstalled(machines, target), ...problems] };
@@ -139,11 +139,10 @@ function retry(machine: Machine, target: string, startMs: number, nowMs: number)
   return tags && { kind: 'retry', machine, tags };
 }
 
-/** Records a previous revision, ends an update, or removes the time of a roll-out that was taken back, so that the next attempt is spread again. */
-function cleanUp(machine: Machine, target: string, inherited: Tags | undefined): TagChange | undefined {
-  if (inherited !== undefined) return { kind: 'inherit', machine, tags: inherited };
+/** Ends an update, or removes the time of a roll-out that was taken back, so that the next attempt is spread again. */
+function cleanUp(machine: Machine, target: string, all: readonly Machine[]): TagChange | undefined {
   if (updateOf(machine) === 'arrived' && machine.isHealthy && !awaitsRetryTag(machine, target))
-    return { kind: 'finish', machine, tags: { [tagKeys.updating]: '' } };
+    return { kind: 'finish', machine, tags: { ...inheritedTags(machine, all), [tagKeys.updating]: '' } };
   const text = machine.tags[tagKeys.rollout] ?? '';
   if (text === '' || text.startsWith(`${target}@`) || text.startsWith(`${revisionOf(machine)}@`)) return undefined;
   return { kind: 'schedule', machine, tags: { [tagKeys.rollout]: '' } };

@@ -1,18 +1,16 @@
-// A machine that was launched with the new revision has no previous one, so its way back could look like an upgrade.
-import { groupOf, isUpdating, type Machine, revisionOf, type Tags, tagKeys } from './machine.ts';
+// A machine whose first revision is the new one has no previous revision, so its way back could look like an upgrade.
+import { groupOf, isUpdating, type Machine, revisionOf, type Tags, tagKeys, updateStartOf } from './machine.ts';
 
-/** The function returns the tags that give a machine the previous revision of its group, or undefined if it needs none. */
-export function inheritedTagsFinder(
-  machines: readonly Machine[],
-  target: string,
-): (machine: Machine) => Tags | undefined {
-  const previousOf = ({ tags }: Machine): string => tags[tagKeys.previous] ?? '';
-  const isSettled = (machine: Machine): boolean =>
-    revisionOf(machine) === target && machine.isHealthy && !isUpdating(machine);
-  const upgraded = machines.filter((each) => isSettled(each) && !['', target].includes(previousOf(each)));
-  const byGroup = new Map(upgraded.map((each) => [groupOf(each), previousOf(each)]));
-  return (machine) => {
-    const previous = isSettled(machine) && previousOf(machine) === '' ? byGroup.get(groupOf(machine)) : undefined;
-    return previous === undefined ? undefined : { [tagKeys.previous]: previous };
-  };
+/**
+ * The tags that give such a machine the previous revision of its group, at the end of its first update.
+ * Empty unless the others agree, because a wrong previous revision would turn a later upgrade into a rollback.
+ */
+export function inheritedTags(machine: Machine, others: readonly Machine[]): Tags {
+  const { wasHealthy, isRollback } = updateStartOf(machine);
+  if (wasHealthy || isRollback || machine.tags[tagKeys.previous] !== '') return {};
+  const peers = others.filter(
+    (each) => groupOf(each) === groupOf(machine) && revisionOf(each) === revisionOf(machine) && !isUpdating(each),
+  );
+  const [previous = '', other] = new Set(peers.flatMap(({ tags }) => tags[tagKeys.previous] ?? []));
+  return other === undefined && ![revisionOf(machine), ''].includes(previous) ? { [tagKeys.previous]: previous } : {};
 }

@@ -129,4 +129,4 @@ function forgetHint({ removed }: Group, machines: readonly Machine[]): string {
 
 const backHint = 'if the revision is the cause, go back in rollouts.yml';
 const repairHint = 'repair or stop these machines, or raise maxUnavailable in fairway.yml';
-const namesOf = (machines: readonly Machine[]): string => listNames(machines.map(({ id }) => id));
+const namesOf = (machines: readonly Machine[]): string => listNames([...new Set(machines.map(({ id }) => id))]);
