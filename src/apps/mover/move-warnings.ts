@@ -31,7 +31,7 @@ interface Request {
   readonly stuck?: StuckPods | undefined;
 }
 
-/** A failed read stops only an upgrade, because the mover refuses that after some warnings. */
+/** A rescue goes on after a failed read. An upgrade does not, because some warnings make the mover refuse it. */
 export async function readWarnings(cluster: Cluster, pod: Pod, move: PodMove, request: Request) {
   const warnings = readAll(cluster, pod, move, request);
   return await (move.isRescue === true ? warnings.catch(skipIfTransient) : warnings);

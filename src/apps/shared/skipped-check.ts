@@ -3,13 +3,13 @@ import { type Problem, TransientError } from '../../core/std/errors.ts';
 
 export const skippedCode = 'check-skipped';
 
-export function skippedCheck({
-  message,
-  hint,
-}: {
+/** Why a request has failed. */
+export interface Failure {
   readonly message: string;
   readonly hint?: string | undefined;
-}): Problem {
+}
+
+export function skippedCheck({ message, hint }: Failure): Problem {
   const usual = 'repeat the command when the API server answers again';
   return { code: skippedCode, severity: 'warning', message: `a check was skipped: ${message}`, hint: hint ?? usual };
 }

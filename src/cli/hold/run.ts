@@ -23,7 +23,7 @@ import { connectCluster } from '../shared/connect-cluster.ts';
 import type { Io } from '../shared/io.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { loadFleetFile } from '../shared/rollout-files.ts';
-import { warnOfSkippedChecks } from '../shared/skipped-checks.ts';
+import { warnOfSkippedChecks } from '../shared/warn-of-skipped-checks.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { readHoldProblems } from './hold-problems.ts';
 import { readNewPodProblems } from './new-pods.ts';

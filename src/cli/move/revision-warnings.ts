@@ -9,7 +9,7 @@ import { NamespaceRisks } from '../shared/change/namespace-risks.ts';
 import type { Target } from '../shared/change/namespace-sidecars.ts';
 import { newDifferenceReader } from '../shared/change/revision-differences.ts';
 import { inBatches } from '../shared/in-batches.ts';
-import { warnOfSkippedChecks } from '../shared/skipped-checks.ts';
+import { warnOfSkippedChecks } from '../shared/warn-of-skipped-checks.ts';
 
 export interface Candidate {
   readonly pod: Pod;

@@ -67,7 +67,7 @@ async function write(
     return undefined;
   } catch (error) {
     const message = `cannot set the tags: ${error instanceof Error ? error.message : String(error)}`;
-    // Without the time of its roll-out, no machine gets due.
+    // No upgrade begins until a machine has the start time of the roll-out.
     const isNeeded = kind === 'begin' || (tags[tagKeys.rollout] ?? '') !== '';
     const stuck = hasFailedBefore && isNeeded ? { stuckGroup: groupOf(machine) } : {};
     const problem = { code: 'machine-tags', severity: 'error', path: machine.id, message, ...stuck } as const;

@@ -110,6 +110,25 @@ for (const [what, object, tag, expected, isUrgent = false] of rows)
     assert.match('because' in choice ? choice.because : choice.kind, expected);
   });
 
+/** Returns the chosen way, or the reason for the refusal. */
+async function chooseInPlace(
+  pod: ReturnType<typeof injectedPod>,
+  request: object,
+  bodyAt: (path: string) => object,
+): Promise<string> {
+  const send = async ({ path }: ClusterRequest) => ({ status: 200, body: bodyAt(path) });
+  const context = {
+    cluster: { send, follow: () => assert.fail() },
+    podHttp: () => assert.fail(),
+    isServed: () => true,
+    nowMs: () => 6000,
+    readSelecting: async () => [],
+    readMetrics: async () => new Map(),
+  };
+  const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['in-place'], ...request });
+  return 'because' in choice ? choice.because : choice.kind;
+}
+
 for (const [what, request, expected] of [
   ['an upgrade', {}, /^a second proxy would stay .* liveness probe of app/],
   ['a rollback', { isUrgent: true }, /^in-place$/],
@@ -117,16 +136,7 @@ for (const [what, request, expected] of [
 ] as const)
   test(`the way in-place checks whether the bridge would stay after ${what}`, async () => {
     const pod = injectedPod('a', { spec: { containers: [{ name: 'app', livenessProbe: { failureThreshold: 1 } }] } });
-    const context = {
-      cluster: { send: async () => ({ status: 200, body: injectedPod('b') }), follow: () => assert.fail() },
-      podHttp: () => assert.fail(),
-      isServed: () => true,
-      nowMs: () => 6000,
-      readSelecting: async () => [],
-      readMetrics: async () => new Map(),
-    };
-    const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['in-place'], ...request });
-    assert.match('because' in choice ? choice.because : choice.kind, expected);
+    assert.match(await chooseInPlace(pod, request, () => injectedPod('b')), expected);
   });
 
 for (const [what, request, expected] of [
@@ -140,19 +150,7 @@ for (const [what, request, expected] of [
     const metadata = { name: 'web', managedFields: [{ manager: 'argocd-controller', operation: 'Apply', fieldsV1 }] };
     const services = { items: [{ metadata, spec: { selector: pod.metadata.labels } }] };
     const bodyAt = (path: string) => (path.endsWith('/services') ? services : injectedPod('b'));
-    const context = {
-      cluster: {
-        send: async ({ path }: ClusterRequest) => ({ status: 200, body: bodyAt(path) }),
-        follow: () => assert.fail(),
-      },
-      podHttp: () => assert.fail(),
-      isServed: () => true,
-      nowMs: () => 6000,
-      readSelecting: async () => [],
-      readMetrics: async () => new Map(),
-    };
-    const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['in-place'], ...request });
-    assert.match('because' in choice ? choice.because : choice.kind, expected);
+    assert.match(await chooseInPlace(pod, request, bodyAt), expected);
   });
 
 for (const [what, request, isReady, expected] of [

@@ -13,7 +13,7 @@ import {
 import type { ApiServer } from '../../../ports/cluster.ts';
 import { inBatches } from '../in-batches.ts';
 import { podsPath } from '../pods.ts';
-import { warnOfSkippedChecks } from '../skipped-checks.ts';
+import { warnOfSkippedChecks } from '../warn-of-skipped-checks.ts';
 import { readByWorkload } from '../workload-problems.ts';
 import { readShortDrains, type Sleeper, sleeperOf } from './short-drains.ts';
 import { isUnlabelled, type RevisionChange, type Trials } from './trials.ts';

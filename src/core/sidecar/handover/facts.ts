@@ -54,7 +54,7 @@ export interface HandoverFacts {
   readonly failure?: string | undefined;
   /** Set while the pod's own proxy is ready and the pod is not. `missing`: the move still waits for it. `lost`: the time is over. */
   readonly readiness?: 'missing' | 'lost' | undefined;
-  /** The time since the observations last continued after an interruption, such as an outage of the API server. */
+  /** How long ago the last gap in the observations ended, for example an outage of the API server. Undefined if there was none. */
   readonly resumedMs?: number | undefined;
   /** How long the kubelet's report about failed pulls of bridges has not changed. Undefined if no pull has failed. */
   readonly failedPullMs?: number | undefined;

@@ -25,9 +25,9 @@ export function backOffObstacle(pod: Pod, image: string | undefined, nowMs: numb
   };
   const thirdMs = Math.max(
     secondLastRestartMs(pod),
-    wasDelayed(pod) ? sameImageRestartMs(pod, image) : Number.NEGATIVE_INFINITY,
+    mayHaveBackedOff(pod) ? sameImageRestartMs(pod, image) : Number.NEGATIVE_INFINITY,
   );
-  const third = again(thirdMs, 'the kubelet may delay the third restart of the proxy in a short time');
+  const third = again(thirdMs, 'the proxy has restarted twice recently, and the kubelet may delay a third restart');
   const strict = strictProbe(pod, restartSeconds + firstBackOffSeconds);
   if (third !== undefined || strict === undefined) return third;
   return again(
@@ -91,8 +91,8 @@ function sameImageRestartMs(pod: Pod, image: string | undefined): number {
   return parseTimestamp(isSame ? state?.running?.startedAt : undefined) ?? Number.NEGATIVE_INFINITY;
 }
 
-/** Whether the last restart may have continued a back-off. Its status does not show how long that has grown. */
-function wasDelayed(pod: Pod): boolean {
+/** Whether the last restart may have continued a back-off. The pod's status does not show the length of that back-off. */
+function mayHaveBackedOff(pod: Pod): boolean {
   const { restartCount = 0, lastState } = proxyStatusOf(pod) ?? {};
   const endedMs = parseTimestamp(lastState?.terminated?.finishedAt);
   return restartCount >= 2 && (endedMs === undefined || endedMs - secondLastRestartMs(pod) <= backOffMs);

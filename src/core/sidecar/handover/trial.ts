@@ -23,7 +23,7 @@ const staleMs = 15_000;
 /** A move gives up after an outage of a minute. An API server that is only slow must not prolong a trial for much more. */
 const longestOutageMs = 90_000;
 
-/** The pod may have become unready during an outage of the API server, and its status may not show that yet. */
+/** A trial goes on after an outage of the API server, because the pod's status may not show yet that it has become unready. */
 function isRunning(trial: 'trial' | 'cut', { resumedMs = staleMs }: HandoverFacts, clock: Clock): boolean {
   const { trialMs } = clock.policy;
   return isWithin(trial, trialMs > 0 && resumedMs < staleMs ? trialMs + longestOutageMs : trialMs, clock);

@@ -115,7 +115,7 @@ function chooseUpgrades(candidates: readonly Machine[], group: Group): readonly 
   const unhealthy = candidates.filter((each) => !each.isHealthy && !isUpdating(each));
   const unfinished = candidates.filter((each) => isUnavailable(each) && isUpdating(each));
   const available = withinLimit(candidates.filter(isAvailable), unavailable, group);
-  // After the revision has cost a machine, one healthy machine keeps its proxy.
+  // If an upgraded machine was removed, the revision may be the cause. So one healthy machine keeps its proxy.
   const kept = removedIn(group, 'upgrade').length > 0 ? 1 : 0;
   return [
     ...chooseUnfinished(unfinished, group),

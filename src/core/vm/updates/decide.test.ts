@@ -99,6 +99,14 @@ const many = (count: number): readonly State[] => Array.from({ length: count }, 
 const usual: UpdateRules = { targetOf: () => '1-2', slotOf: slots(''), mover: defaultMover };
 const frozen = { freezes: [{ fromMs: 0, toMs: nowMs + dayMs }] };
 const limit = (maxUnavailable: number | string) => ({ machines: { ...defaultMover.machines, maxUnavailable } });
+
+/** The IDs of the machines whose updates begin, and the codes of the problems. */
+function begunAndCodes(names: readonly State[], rules: UpdateRules): readonly string[] {
+  const { changes, problems } = decideUpdates(machinesOf(names), rules, nowMs);
+  const ids = changes.filter(({ kind }) => kind === 'begin').map(({ machine }) => machine.id);
+  return [ids.join(), problems.map(({ code }) => code).join()];
+}
+
 const bothStuck = 'machine-stuck,machine-stuck';
 
 const cases: readonly (readonly [
@@ -227,9 +235,7 @@ const cases: readonly (readonly [
 for (const [what, names, mover, begun, codes] of cases)
   test(`updates of machines: ${what}`, () => {
     const rules = { ...usual, slotOf: () => 0, mover: { ...defaultMover, ...mover } };
-    const { changes, problems } = decideUpdates(machinesOf(names), rules, nowMs);
-    const ids = changes.filter(({ kind }) => kind === 'begin').map(({ machine }) => machine.id);
-    assert.deepEqual([ids.join(), problems.map(({ code }) => code).join()], [begun, codes]);
+    assert.deepEqual(begunAndCodes(names, rules), [begun, codes]);
   });
 
 test('removed machines stop their group only until an update has succeeded', () => {
@@ -250,9 +256,7 @@ for (const [names, share, begun, codes] of [
   test(`after an upgraded machine was removed, a group of ${names} with the limit ${share} begins [${begun}]`, () => {
     const mover = { ...defaultMover, ...limit(share) };
     const rules = { ...usual, slotOf: () => 0, mover, removed: machinesOf(['justBroken']) };
-    const { changes, problems } = decideUpdates(machinesOf(names), rules, nowMs);
-    const ids = changes.filter(({ kind }) => kind === 'begin').map(({ machine }) => machine.id);
-    assert.deepEqual([ids.join(), problems.map(({ code }) => code).join()], [begun, codes]);
+    assert.deepEqual(begunAndCodes(names, rules), [begun, codes]);
   });
 
 for (const [words, ofOthers, expected] of [

@@ -24,7 +24,7 @@ export function rememberBroken(
   targetOf: (namespace: string) => string | undefined,
 ): BrokenMachines {
   const isCounted = (machine: Machine): boolean => {
-    // A machine can break and be removed between two passes. That suspicion must not stop a rollback.
+    // A healthy machine can break and be removed before the next pass. It counts only in an upgrade, because a rollback must go on.
     const isSuspect = machine.isHealthy && updateOf(machine) === 'running' && !updateStartOf(machine).isRollback;
     const target = machine.isHealthy && !isSuspect ? undefined : targetFor(machine, targetOf);
     return target !== undefined && isBroken({ ...machine, isHealthy: false }, { target });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { TransientError } from '../../core/std/errors.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { postPod } from './post-dry-run.ts';
-import { warnOfSkippedChecks } from './skipped-checks.ts';
+import { warnOfSkippedChecks } from './warn-of-skipped-checks.ts';
 
 const finding = { code: 'hold-ignored', severity: 'error', message: '' } as const;
 const check = (cluster: ApiServer) => postPod(cluster, 'shop', {}).then(() => [finding]);

@@ -1,6 +1,6 @@
-// Most checks find no risk if a read or a dry run is refused. This reports the refusals that were failures of the API server.
+// Most checks ignore a failed read or dry run, and then report no risk. This adds a warning if the API server was the cause.
 import { loginHint } from '../../apps/shared/login-hint.ts';
-import { skipIfTransient, skippedCheck, skippedCode } from '../../apps/shared/skipped-check.ts';
+import { type Failure, skipIfTransient, skippedCheck, skippedCode } from '../../apps/shared/skipped-check.ts';
 import { isTooLong } from '../../core/admission/reflector/index.ts';
 import { type Problem, TransientError } from '../../core/std/errors.ts';
 import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
@@ -8,7 +8,7 @@ import type { ApiServer, ClusterRequest, ClusterResponse } from '../../ports/clu
 import { isServerFailure } from './post-dry-run.ts';
 import { failureText } from './send-request.ts';
 
-type Failures = Map<string, Parameters<typeof skippedCheck>[0]>;
+type Failures = Map<string, Failure>;
 
 /** Runs checks, and adds one warning if the last attempt of a request has failed. A TransientError becomes that warning, so that a rollback goes on. */
 export async function warnOfSkippedChecks<T extends ApiServer>(
