@@ -84,6 +84,7 @@ export function machineSources({ cluster, caches, readRules, nowMs }: Inputs, cl
       const [{ fleet, targetOf }, tags, served] = [readRules(), caches.tags(), caches.served()];
       return {
         targetOf: (namespace) => withoutTag(targetOf(namespace), tags)?.revision,
+        isHeld: (namespace) => targetOf(namespace)?.isHeld === true,
         isPaused: isMeshPaused(mesh),
         // A control plane for machines alone needs no injector.
         isInstalled: (revision) => served.size === 0 || served.has(revision),

@@ -240,14 +240,20 @@ test('auto-healing does not hide machines that break between two passes', async 
   assert.equal(count, 2);
 });
 
-test('a pause that begins during the list stops the updates of that pass', async () => {
-  const context = new Simulation(4).context(async (perform) => perform());
-  let isPaused = false;
-  const list = () => context.cloud.list().finally(() => (isPaused = true));
-  const readRules = async () => ({ ...(await context.readRules()), isPaused });
-  const cloud = { list, setTags: () => assert.fail() };
-  assert.deepEqual(await runPass({ ...context, cloud, readRules }, new AbortController().signal), []);
-});
+for (const [what, edit] of Object.entries({
+  pause: { isPaused: true },
+  freeze: { mover: { ...defaultMover, freezes: [{ fromMs: 0, toMs: Date.UTC(9999, 0) }] } },
+  revert: { targetOf: () => '1-1' },
+}))
+  test(`a ${what} that begins during the list stops the updates of that pass`, async () => {
+    const context = new Simulation(4).context(async (perform) => perform());
+    let isListed = false;
+    const list = () => context.cloud.list().finally(() => (isListed = true));
+    const readRules = async () => ({ ...(await context.readRules()), slotOf: () => 0, ...(isListed && edit) });
+    const setTags = async (_id: string, tags: Tags) => assert.equal(tags[tagKeys.revision], undefined);
+    const cloud = { list, setTags };
+    assert.deepEqual(await runPass({ ...context, cloud, readRules }, new AbortController().signal), []);
+  });
 
 test('a group whose roll-out cannot be recorded is stuck', async () => {
   const context = new Simulation(0).context(async (perform) => perform());

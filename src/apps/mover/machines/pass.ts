@@ -18,6 +18,7 @@ import {
   revisionOf,
   type Starts,
   startFinder,
+  targetFor,
   type UpdateProblem,
   type UpdateRules,
   type WorkloadEntry,
@@ -74,15 +75,16 @@ export async function runPass(
   memory.crashes = observed.crashes;
   const machines = observed.machines.map((each) => ({ ...each, rejection: turns.get(each.id) }));
   const observedMs = context.nowMs();
-  // A list can take minutes.
-  const { isPaused = false } = await context.readRules();
+  // A list can take minutes. A pause, a freeze or a revert during that time must stop the updates.
+  const { isPaused = false, mover, targetOf } = await context.readRules();
   memory.broken = rememberBroken(memory.broken, machines, rules.targetOf);
   const { removed } = memory.broken;
-  const { changes, problems } = decideUpdates(machines, { ...rules, isPaused, removed }, observedMs);
+  const { changes, problems } = decideUpdates(machines, { ...rules, isPaused, mover, removed }, observedMs);
   const waves = machineWaves(machines, rules, observedMs);
   memory.starts = rememberStarts(starts, waves, rules);
   context.onFound?.({ machineWaves: waves });
-  const failures = await writeAll(changes, context, { leadership, rejected, failed: memory.failed, observedMs });
+  const current = changes.filter(({ machine }) => targetFor(machine, targetOf) === targetFor(machine, rules.targetOf));
+  const failures = await writeAll(current, context, { leadership, rejected, failed: memory.failed, observedMs });
   memory.failed = new Set(failures.map(({ path }) => path));
   return [...problems, ...failures];
 }

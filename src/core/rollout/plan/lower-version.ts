@@ -20,13 +20,13 @@ export function isLowerVersion(
 }
 
 /** By the versions, or else by the order of the names. */
-export function isNewer(revision: string, than: string, fleet: Pick<Fleet, 'revisions'>): boolean {
+export function isNewer(revision: string, than: string, fleet: Pick<Fleet, 'revisions'> | undefined): boolean {
   if (isLowerVersion(than, revision, fleet)) return true;
   return compareRevisions(revision, than) > 0 && !isLowerVersion(revision, than, fleet);
 }
 
-/** Whether a report calls the change a step back. A name without a number, such as `canary`, says nothing about its age. */
-export function isOlder(revision: string, than: string, fleet: Pick<Fleet, 'revisions'>): boolean {
+/** Whether the change is a step back, in a report or a hold. A name without a number, such as `canary`, says nothing about its age. */
+export function isOlder(revision: string, than: string, fleet: Pick<Fleet, 'revisions'> | undefined): boolean {
   const hasNumbers = [revision, than].every((name) => /\d/.test(name));
   return hasNumbers ? isNewer(than, revision, fleet) : isLowerVersion(revision, than, fleet);
 }

@@ -29,7 +29,7 @@ export interface Choice {
 export function chooseMachines(group: Group): Choice {
   const { machines, target, isPaused } = group;
   const pending = machines.filter((each) => needsUpdate(each, target));
-  const returning = pending.filter(rollbackTest(target, group.fleet));
+  const returning = pending.filter(rollbackTest(target, group));
   const failed = failedMachines(group, returning.length === 0 && (pending.length > 0 || isUpgrading(group)));
   const isStopped = hasTooManyFailures(group, failed);
   // The labels of a machine without an entry are not known, so the whole group waits.

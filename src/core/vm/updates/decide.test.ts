@@ -422,10 +422,26 @@ test('a rollback does not take its start from the upgrade before the last', () =
   assert.equal(rolloutStartMs(machines, '1-2', nowMs), nowMs - 1);
 });
 
+for (const [from, to, isHeld, isRollback] of [
+  ['1-26-0-b', '1-26-0', true, true],
+  ['1-26-0-b', '1-26-0', false, false],
+  ['1-26-0', '1-26-0-b', true, false],
+  ['stable', 'canary', true, false],
+] as const)
+  test(`${isHeld ? 'a hold' : 'an edit'} from ${from} to ${to} is ${isRollback ? 'a' : 'no'} rollback without a previous revision`, () => {
+    const machines = machinesOf(many(2)).map((each) => ({ ...each, tags: tagged(from) }));
+    const rules = { ...usual, targetOf: () => to, isHeld: () => isHeld, mover: { ...defaultMover, ...frozen } };
+    const begun = decideUpdates(machines, rules, nowMs).changes.filter(({ kind }) => kind === 'begin');
+    assert.deepEqual(
+      begun.map(({ tags }) => tags[tagKeys.updating]),
+      isRollback ? ['2026-01-05T00:00:00.000Z rollback'] : [],
+    );
+  });
+
 test('a machine that still drains leaves the revision of its tag', () => {
   const [machine = assert.fail()] = machinesOf(['running']);
   const draining = { ...machine, report: parseReport('{"isIdle":false,"serving":"1-1","joined":"1-2"}') };
-  assert.equal(updateTags(draining, '1-3', nowMs, undefined)[tagKeys.previous], '1-2');
+  assert.equal(updateTags(draining, '1-3', nowMs, {})[tagKeys.previous], '1-2');
 });
 
 test('a rollback that has failed is repeated after three minutes, within its limit', () => {

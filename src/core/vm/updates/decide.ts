@@ -10,6 +10,7 @@ import { chooseMachines } from './choose.ts';
 import { inheritedTags } from './inherit.ts';
 import {
   type CloudMachine,
+  type Direction,
   groupOf,
   hasCluster,
   type Machine,
@@ -19,7 +20,6 @@ import {
   tagKeys,
   updateOf,
   updateTags,
-  type Versions,
 } from './machine.ts';
 import type { UpdateProblem } from './problems.ts';
 import { awaitsRetryTag, retryTags } from './retry.ts';
@@ -30,7 +30,9 @@ export interface UpdateRules {
   /** Returns the slot for the ID of a machine. */
   readonly slotOf: SlotOf;
   readonly mover: FleetMover;
-  readonly fleet?: Versions;
+  readonly fleet?: Direction['fleet'];
+  /** Whether the namespace has its revision from a hold. */
+  readonly isHeld?: (namespace: string) => boolean;
   /** The start of a roll-out as the last pass saw it. All machines with that time in their tags may have been replaced since. */
   readonly lastStartMs?: (namespace: string, target: string) => number | undefined;
   /** Machines that the change to their namespace's revision has broken, and that no longer exist. */
@@ -81,14 +83,15 @@ export function sortMachines<T extends CloudMachine>(machines: readonly T[], { s
 
 /** `machines` are whole groups of one namespace, in the order of `sortMachines`. */
 export function decideNamespace(machines: readonly Machine[], target: string, pass: Pass, lastMs?: number): Decision {
-  const { nowMs, mover, fleet, removed = [], isInstalled = () => true } = pass;
+  const { nowMs, mover, removed = [], isInstalled = () => true } = pass;
+  const direction = { fleet: pass.fleet, isHeld: pass.isHeld?.(namespaceOfAll(machines)) === true };
   const isPaused = pass.isPaused === true || !isInstalled(target);
   const [limits, recordedMs] = [mover.machines, rolloutStartMs(machines, target, nowMs)];
   const startMs = recordedMs ?? lastMs ?? nowMs;
   const isDue = (machine: Machine): boolean => pass.mayBegin && nowMs >= startMs + delayMsOf(machine, pass);
-  const choices = Array.from(Map.groupBy(machines, groupOf), ([name, some]) =>
-    chooseMachines({ name, machines: some, removed, target, fleet, limits, isDue, isInstalled, isPaused, nowMs }),
-  );
+  const shared = { ...direction, removed, target, limits, isDue, isInstalled, isPaused, nowMs };
+  const groups = Array.from(Map.groupBy(machines, groupOf), ([name, some]) => ({ ...shared, name, machines: some }));
+  const choices = groups.map(chooseMachines);
   const chosen = new Map(choices.flatMap((choice) => choice.chosen));
   const first = recordedMs === undefined && !isPaused ? firstPending(machines, target) : undefined;
   // Each updated machine gets a copy, so that the time remains when machines are replaced.
@@ -96,7 +99,7 @@ export function decideNamespace(machines: readonly Machine[], target: string, pa
   const changes = machines.flatMap((machine): TagChange | [] => {
     const to = chosen.get(machine);
     if (to !== undefined)
-      return { kind: 'begin', machine, tags: { ...rollout, ...updateTags(machine, to, nowMs, fleet) } };
+      return { kind: 'begin', machine, tags: { ...rollout, ...updateTags(machine, to, nowMs, direction) } };
     if (machine === first) return { kind: 'schedule', machine, tags: rollout };
     const retried = isPaused ? undefined : retry(machine, target, startMs, nowMs);
     return retried ?? cleanUp(machine, target, machines) ?? [];
@@ -167,9 +170,11 @@ function invalidGroup(machine: Machine): Problem {
   };
 }
 
-function notInstalled([first]: readonly Machine[], target: string): Problem {
+const namespaceOfAll = ([first]: readonly Machine[]): string => (first && namespaceOf(first)) ?? '';
+
+function notInstalled(machines: readonly Machine[], target: string): Problem {
   const message = `its machines are not updated, because no injector of the cluster serves ${target}`;
-  const path = (first && namespaceOf(first)) ?? '';
+  const path = namespaceOfAll(machines);
   return { code: 'machine-group', severity: 'warning', path, message, hint: 'install the revision in this cluster' };
 }
 

@@ -65,8 +65,9 @@ function hasFailedAtLaunch(machine: Machine, target: string): boolean {
 }
 
 /** The revision that most healthy machines run before their upgrade. It is not one that a rollback leaves, unless that cannot begin. */
-function workingRevision({ machines, target, fleet, isInstalled }: Group): string | undefined {
-  const goesBack = isInstalled(target) ? rollbackTest(target, fleet) : () => false;
+function workingRevision(group: Group): string | undefined {
+  const { machines, target, isInstalled } = group;
+  const goesBack = isInstalled(target) ? rollbackTest(target, group) : () => false;
   const revisions = machines.filter((each) => each.isHealthy && !goesBack(each)).map(servedRevision);
   const counted = [...Map.groupBy(revisions, (each) => each)].filter(
     ([each]) => ![target, ''].includes(each) && (isInstalled(each) || !isInstalled(target)),

@@ -1,8 +1,8 @@
 // The machines of one workload group, and the rules for their updates.
 import { type FleetMover, unavailableLimit } from '../../rollout/fleet/index.ts';
-import { type Machine, revisionOf, updateStartOf, type Versions } from './machine.ts';
+import { type Direction, type Machine, revisionOf, updateStartOf } from './machine.ts';
 
-export interface Group {
+export interface Group extends Direction {
   /** namespace/name */
   readonly name: string;
   /** In the order of their updates. */
@@ -10,7 +10,6 @@ export interface Group {
   /** Machines of all groups that an update has broken, and that no longer exist. */
   readonly removed: readonly Machine[];
   readonly target: string;
-  readonly fleet: Versions;
   readonly limits: FleetMover['machines'];
   /** Whether the time for the machine's upgrade has come. */
   readonly isDue: (machine: Machine) => boolean;

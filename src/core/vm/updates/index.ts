@@ -2,11 +2,10 @@
 export { type CrashTimes, markCrashing, watchedMachines } from './crashing.ts';
 export { type Decision, decideUpdates, type TagChange, type UpdateRules } from './decide.ts';
 export { type Forecast, forecastUpdates } from './forecast.ts';
+export { entryFinder, healthTest, type WorkloadEntry } from './health.ts';
 export {
   type CloudMachine,
-  entryFinder,
   groupOf,
-  healthTest,
   isUpdating,
   type Machine,
   namespaceOf,
@@ -16,7 +15,7 @@ export {
   revisionOf,
   type Tags,
   tagKeys,
-  type WorkloadEntry,
+  targetFor,
 } from './machine.ts';
 export type { UpdateProblem } from './problems.ts';
 export { type BrokenMachines, rememberBroken } from './removed.ts';

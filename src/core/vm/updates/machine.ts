@@ -1,7 +1,7 @@
-// What is known of a virtual machine: its tags, the health of its WorkloadEntry, and the report of its mxagent.
+// What is known of a virtual machine: its tags, its health, and the report of its mxagent.
 
 import type { Fleet } from '../../rollout/fleet/index.ts';
-import { isLowerVersion } from '../../rollout/plan/index.ts';
+import { isLowerVersion, isOlder } from '../../rollout/plan/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { objectAt, parseObject, textAt, withoutUndefined } from '../../std/json.ts';
 import { isNamespaceName } from '../../std/object-name.ts';
@@ -53,12 +53,16 @@ export const groupOf = ({ tags }: CloudMachine): string => tags[tagKeys.group] ?
 export const hasCluster = ({ tags }: CloudMachine): boolean => (tags[tagKeys.cluster] ?? '') !== '';
 export const isUpdating = ({ tags }: CloudMachine): boolean => (tags[tagKeys.updating] ?? '') !== '';
 
-/** The part of fairway.yml that gives revisions their versions. */
-export type Versions = Pick<Fleet, 'revisions'> | undefined;
+/** What decides whether a change is a rollback, apart from the machine. */
+export interface Direction {
+  /** The part of fairway.yml that gives revisions their versions. */
+  readonly fleet?: Pick<Fleet, 'revisions'> | undefined;
+  readonly isHeld?: boolean;
+}
 
 /** Returns a test of whether the target is a rollback for a machine. A lower version is one. So is the previous revision, unless its version is higher. */
-export function rollbackTest(target: string, fleet: Versions): (machine: Reporting) => boolean {
-  const known = new Map<string, Readonly<Record<'isDown' | 'isUp', boolean>>>();
+export function rollbackTest(target: string, { fleet, isHeld }: Direction): (machine: Reporting) => boolean {
+  const known = new Map<string, Readonly<Record<'isDown' | 'isUp' | 'isHeldBack', boolean>>>();
   return (machine) => {
     const revision = presentRevision(machine);
     if (revision === target && revisionOf(machine) !== target && updateOf(machine) !== 'none') return true;
@@ -67,16 +71,18 @@ export function rollbackTest(target: string, fleet: Versions): (machine: Reporti
     const step = known.get(revision) ?? {
       isDown: isLowerVersion(target, revision, fleet),
       isUp: isLowerVersion(revision, target, fleet),
+      isHeldBack: isHeld === true && isOlder(target, revision, fleet),
     };
     known.set(revision, step);
-    // A name such as `default` or `blue` can be used again for a higher version.
-    return step.isDown || (machine.tags[tagKeys.previous] === target && !step.isUp);
+    const previous = machine.tags[tagKeys.previous] ?? '';
+    // A name such as `default` or `blue` can be used again for a higher version. A machine from a launch template has no previous revision.
+    return step.isDown || (previous === '' ? step.isHeldBack : previous === target && !step.isUp);
   };
 }
 
 /** The tags that begin an update. The revision is last, for clouds that write one after the other. */
-export function updateTags(machine: Machine, revision: string, nowMs: number, fleet: Versions): Tags {
-  const isRollback = rollbackTest(revision, fleet)(machine);
+export function updateTags(machine: Machine, revision: string, nowMs: number, direction: Direction): Tags {
+  const isRollback = rollbackTest(revision, direction)(machine);
   return {
     [tagKeys.updating]: `${new Date(nowMs).toISOString()}${machine.isHealthy ? '' : ' unhealthy'}${isRollback ? ' rollback' : ''}`,
     [tagKeys.previous]: isRollback ? '' : previousOf(machine, revision),
@@ -164,30 +170,4 @@ export function parseReport(text: string): HostReport | undefined {
   const downloadError = textAt(data, 'downloadError')?.slice(0, 300);
   const crashes = typeof data['crashes'] === 'number' ? data['crashes'] : undefined;
   return { isIdle, ...withoutUndefined({ serving, joined, pinned, failed, crashes, downloadError }) };
-}
-
-export interface WorkloadEntry {
-  readonly metadata: { readonly namespace?: string; readonly labels?: Tags; readonly annotations?: Tags };
-  readonly spec?: { readonly address?: string; readonly labels?: Tags };
-  readonly status?: { readonly conditions?: readonly { readonly type?: string; readonly status?: string }[] };
-}
-
-/** A machine is healthy if its namespace has entries with its address, and all of them are healthy. */
-export function healthTest(entries: readonly WorkloadEntry[]): (machine: CloudMachine) => boolean {
-  const entriesOf = entryFinder(entries);
-  return (machine) => entriesOf(machine)?.every(isHealthy) ?? false;
-}
-
-export function entryFinder(entries: readonly WorkloadEntry[]) {
-  const known = Map.groupBy(entries, ({ metadata, spec }) => `${metadata.namespace}/${spec?.address}`);
-  return (machine: CloudMachine): readonly WorkloadEntry[] | undefined =>
-    known.get(`${namespaceOf(machine)}/${machine.address}`);
-}
-
-/** istiod writes the condition only if the proxy's configuration has a readiness probe, and keeps it after the agent has disconnected. */
-function isHealthy({ metadata: { annotations = {} }, status }: WorkloadEntry): boolean {
-  if (annotations['istio.io/disconnectedAt'] !== undefined) return false;
-  const condition = status?.conditions?.find(({ type }) => type === 'Healthy');
-  if (condition !== undefined) return condition.status === 'True';
-  return annotations['proxy.istio.io/health-checks-enabled'] !== 'true';
 }
