@@ -55,6 +55,18 @@ for (const [name, selector, selects] of selectors)
     assert.equal(ownerRecord(deployment, { metadata, spec: { selector } })?.selectsRevision === true, selects);
   });
 
+const byRevision = { matchLabels: { 'istio.io/rev': '1-2' } };
+for (const [name, spec, selects] of [
+  ['beside a nested template', { workload: { selector: byRevision, template: {} } }, true],
+  ['with another name', { podSelector: byRevision }, true],
+  ['without the label', { workload: { selector: { matchLabels: { app: 'web' } } } }, false],
+  ['for scheduling', { template: { spec: { topologySpreadConstraints: [{ labelSelector: byRevision }] } } }, false],
+] as const)
+  test(`the selector of a custom kind: ${name}`, () => {
+    const record = ownerRecord({ group: 'example.com', kind: 'App' }, { metadata, spec });
+    assert.equal(record?.selectsRevision === true, selects);
+  });
+
 const odd: readonly (readonly [name: string, object: unknown])[] = [
   ['no object', undefined],
   ['no metadata', {}],

@@ -2,7 +2,7 @@
 import { stampAnnotation } from '../../rollout/mutate/index.ts';
 import { asList, asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
-import { controllerReference, keysOf, revisionKey, workloadSelector } from '../../workload/index.ts';
+import { controllerReference, keysOf, revisionKey, selectorsByLabel, workloadSelector } from '../../workload/index.ts';
 
 /** A controller reference. `group` is the API group without version, "" for core. */
 export interface OwnerReference {
@@ -55,7 +55,7 @@ export function ownerRecord(
     ...(controller === undefined ? {} : { controller }),
     ...(stamp === undefined ? {} : { stamp }),
     ...(specWrittenMs === undefined ? {} : { specWrittenMs }),
-    ...(selectsRevision(object) ? { selectsRevision: true } : {}),
+    ...(selectsRevision(type.group, object) ? { selectsRevision: true } : {}),
   };
 }
 
@@ -78,10 +78,14 @@ export function groupOf(apiVersion: string): string {
 }
 
 /** False for an object that is known by its metadata only. */
-function selectsRevision(object: unknown): boolean {
-  const selector = workloadSelector(asObject(asObject(object)['spec'])['selector']);
-  return keysOf(selector).includes(revisionKey);
+function selectsRevision(group: string, object: unknown): boolean {
+  const spec = asObject(asObject(object)['spec']);
+  if (keysOf(workloadSelector(spec['selector'])).includes(revisionKey)) return true;
+  // A custom kind can have its selector anywhere.
+  return group !== 'apps' && selectorsByLabel(spec, revisionKey).some(({ path }) => !path.some(isOfScheduling));
 }
+
+const isOfScheduling = (key: string): boolean => key === 'affinity' || key === 'topologySpreadConstraints';
 
 function stampOf(metadata: JsonObject): Stamp | undefined {
   const atMs = parseTimestamp(textAt(asObject(metadata['annotations']), stampAnnotation));
