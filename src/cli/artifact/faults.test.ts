@@ -10,6 +10,7 @@ import { TargetFile } from '@tufjs/models';
 import { artifactSource } from '../../adapters/artifacts/index.ts';
 import type { ArtifactResult } from '../../ports/artifacts.ts';
 import type { Io } from '../shared/io.ts';
+import { capture } from '../testing/capture.ts';
 import { readRepository } from './repository/read.ts';
 import { writeTargets } from './repository/write.ts';
 import { artifact, publishOne, publishRevision, signing } from './testing/published.ts';
@@ -216,6 +217,12 @@ describe('an installation', () => {
     );
     await artifact(`publish ${signing}`, folder);
     await assertInstalled();
+  });
+
+  test('a publisher whose clock is behind gets a warning', async () => {
+    const publish = (nowMs: number) => capture(['artifact', 'publish', ...signing.split(' ')], { cwd: folder, nowMs });
+    assert.match((await publish(Date.now() - 40 * dayMs)).stderr, /earlier than before .* clock is wrong/);
+    assert.doesNotMatch((await publish(Date.now())).stderr, /warning/);
   });
 
   test('a machine whose clock is two years behind installs, but does not go back', async () => {

@@ -5,6 +5,7 @@ import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { TargetFile } from '@tufjs/models';
 import { inspectArchive, targetFile } from '../../../adapters/artifacts/index.ts';
+import { dayMs } from '../../../core/std/duration.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import { artifactPath } from '../../../core/vm/artifact/index.ts';
 import type { Io } from '../../shared/io.ts';
@@ -36,6 +37,7 @@ export async function publishArtifacts(files: readonly string[], flags: PublishF
   for (const { target } of found) writeLine(io.stdout, `${target.path} ${sha256Of(target)}`);
   const { expires } = commonFields('timestamp', 1, io.nowMs());
   if (files.length === 0) writeLine(io.stderr, `renewed the signatures of the online key until ${expires}`);
+  checkClock(repository, expires, io);
   checkRoot(repository, io);
   requireRenewedList(repository, io.nowMs());
 }
@@ -120,10 +122,17 @@ function requireRenewedList({ root, targets, keys }: Repository, nowMs: number):
   });
 }
 
-const soonMs = 60 * 86_400_000;
+const soonMs = 60 * dayMs;
 
 function expiresSoon(expires: string, nowMs: number): boolean {
   return Date.parse(expires) < nowMs + soonMs;
+}
+
+/** Only a warning, because the clock of the last command may have been the wrong one. */
+function checkClock({ expires: before }: Repository, expires: string, io: Io): void {
+  if (Date.parse(expires) >= Date.parse(before) - dayMs) return;
+  const message = `the signatures now expire at ${expires}, earlier than before (${before})`;
+  writeLine(io.stderr, `warning: ${message}; if this machine's clock is wrong, correct it and publish again`);
 }
 
 function checkRoot({ root }: Repository, io: Io): void {

@@ -27,6 +27,8 @@ export interface Repository extends Signing {
   readonly targets: Metadata<Targets>;
   /** Of the timestamp, the snapshot and the list. */
   readonly hashes: readonly string[];
+  /** When the timestamp expires, as RFC 3339. */
+  readonly expires: string;
 }
 
 /**
@@ -48,7 +50,7 @@ export async function readRepository(flags: StoreFlags, io: Io): Promise<Reposit
   requireNewestList(store, { version: versions.targets, known }, flags.keys, io);
   const onList = (written: number): void => recordList(written, flags.keys, io);
   const hashes = [timestamp, snapshot, targets].map(hashOf);
-  return { store, keys: readKeys(folder), root, targets, versions, hashes, onList };
+  return { store, keys: readKeys(folder), root, targets, versions, hashes, onList, expires: timestamp.signed.expires };
 }
 
 /** Reads in the reverse order of writing. So the list and the root are never older than the newest snapshot of another process. */

@@ -1,6 +1,7 @@
 // Signs and writes metadata. Files with a version are only created, never replaced, so only one process gets each version.
 // timestamp.json comes last: until then, machines see the state before.
 import { Metadata, MetaFile, type Root, Snapshot, type TargetFile, Targets, Timestamp } from '@tufjs/models';
+import { dayMs } from '../../../core/std/duration.ts';
 import { type Keys, signFor } from './keys.ts';
 import { conflict, createFile, newestFrom, notStored, pathOf, readText } from './metadata-files.ts';
 import type { Store } from './store.ts';
@@ -17,7 +18,6 @@ export interface Signing {
 
 type TargetFiles = Readonly<Record<string, TargetFile>>;
 
-const dayMs = 86_400_000;
 const validDays = { root: 365, targets: 365, snapshot: 30, timestamp: 30 } as const;
 
 /** The fields that all metadata have. */
