@@ -74,11 +74,7 @@ export function machineSources({ cluster, caches, readRules, nowMs }: Inputs, cl
     cloud,
     readConfiguration: revisionSelectors(cluster, nowMs, { isForMachines: true }),
     readReport,
-    readEntries: async () => {
-      const entries = await entriesOf(cluster);
-      if (entries !== undefined) return entries as unknown as readonly WorkloadEntry[];
-      throw new TransientError('the cluster does not serve WorkloadEntries', { hint: 'install Istio in it' });
-    },
+    readEntries: () => readEntries(cluster),
     readRules: async (): Promise<UpdateRules> => {
       const mesh = await readMesh(cluster);
       const [{ fleet, targetOf }, tags, served] = [readRules(), caches.tags(), caches.served()];
@@ -94,6 +90,12 @@ export function machineSources({ cluster, caches, readRules, nowMs }: Inputs, cl
       };
     },
   };
+}
+
+async function readEntries(cluster: Inputs['cluster']): Promise<readonly WorkloadEntry[]> {
+  const entries = await entriesOf(cluster);
+  if (entries !== undefined) return entries as unknown as readonly WorkloadEntry[];
+  throw new TransientError('the cluster does not serve WorkloadEntries', { hint: 'install Istio in it' });
 }
 
 async function readReport(host: string): Promise<HostReport | undefined> {

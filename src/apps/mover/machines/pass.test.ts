@@ -224,21 +224,23 @@ for (const [what, bad, isRenamed, broken, code] of [
     assert.deepEqual(new Set(simulation.vms.map(({ serving }) => serving)), new Set(['1-3']));
   });
 
-test('auto-healing does not hide machines that break between two passes', async () => {
-  const simulation = new Simulation(4);
-  simulation.hasFaults = false;
-  const fresh = simulation.vms[0]?.tags;
-  let [nowMs, count] = [0, 0];
-  const context = { ...simulation.context(async (perform) => perform()), nowMs: () => nowMs };
-  const memory = { rejected: new Set<string>() };
-  for (let i = 0; i < 20; i++, nowMs += 60_000) {
-    const changing = simulation.vms.filter(isChanging);
-    await runPass(context, new AbortController().signal, memory);
-    for (const vm of changing) Object.assign(vm, { id: `${vm.id}+`, tags: fresh });
-    count += changing.length;
-  }
-  assert.equal(count, 2);
-});
+for (const passes of [0, 1])
+  test(`auto-healing does not hide machines that it removes after ${passes} passes have seen their update`, async () => {
+    const simulation = new Simulation(4);
+    simulation.hasFaults = false;
+    const fresh = simulation.vms[0]?.tags;
+    let [nowMs, count] = [0, 0];
+    const context = { ...simulation.context(async (perform) => perform()), nowMs: () => nowMs };
+    const memory = { rejected: new Set<string>() };
+    for (let i = 0; i < 20; i++, nowMs += 60_000) {
+      const before = simulation.vms.filter(isChanging);
+      await runPass(context, new AbortController().signal, memory);
+      const changing = passes === 0 ? simulation.vms.filter(isChanging) : before;
+      for (const vm of changing) Object.assign(vm, { id: `${vm.id}+`, tags: fresh });
+      count += changing.length;
+    }
+    assert.equal(count, 2);
+  });
 
 for (const [what, edit] of Object.entries({
   pause: { isPaused: true },

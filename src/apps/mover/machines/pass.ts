@@ -13,6 +13,7 @@ import {
   type Machine,
   machineWaves,
   markCrashing,
+  rememberBegun,
   rememberBroken,
   rememberStarts,
   revisionOf,
@@ -68,9 +69,9 @@ export async function runPass(
   leadership: AbortSignal,
   memory: PassMemory = { rejected: new Set() },
 ): Promise<readonly UpdateProblem[]> {
-  const { rejected, starts = new Map() } = memory;
+  const { starts = new Map() } = memory;
   const rules = { ...(await context.readRules()), lastStartMs: startFinder(starts) };
-  const turns = new Map(Array.from(rejected, (id, i) => [id, i + 1]));
+  const turns = new Map(Array.from(memory.rejected, (id, i) => [id, i + 1]));
   const observed = await observeMachines(context, rules, context.nowMs(), memory.crashes);
   memory.crashes = observed.crashes;
   const machines = observed.machines.map((each) => ({ ...each, rejection: turns.get(each.id) }));
@@ -78,14 +79,14 @@ export async function runPass(
   // A list can take minutes. A pause, a freeze or a revert during that time must stop the updates.
   const { isPaused = false, mover, targetOf } = await context.readRules();
   memory.broken = rememberBroken(memory.broken, machines, rules.targetOf);
-  const { removed } = memory.broken;
-  const { changes, problems } = decideUpdates(machines, { ...rules, isPaused, mover, removed }, observedMs);
+  const { changes, problems } = decideUpdates(machines, { ...rules, ...memory.broken, isPaused, mover }, observedMs);
   const waves = machineWaves(machines, rules, observedMs);
   memory.starts = rememberStarts(starts, waves, rules);
   context.onFound?.({ machineWaves: waves });
   const current = changes.filter(({ machine }) => targetFor(machine, targetOf) === targetFor(machine, rules.targetOf));
-  const failures = await writeAll(current, context, { leadership, rejected, failed: memory.failed, observedMs });
+  const { begun, failures } = await writeAll(current, context, { ...memory, leadership, observedMs });
   memory.failed = new Set(failures.map(({ path }) => path));
+  memory.broken = rememberBegun(memory.broken, begun);
   return [...problems, ...failures];
 }
 

@@ -1,5 +1,5 @@
 // Writes the tags that a pass has chosen, at the pace that a cloud allows.
-import { groupOf, type TagChange, tagKeys, type UpdateProblem } from '../../../core/vm/updates/index.ts';
+import { groupOf, type TagChange, tagKeys, type UpdateProblem, withTags } from '../../../core/vm/updates/index.ts';
 import type { Cloud } from '../../../ports/cloud.ts';
 import type { Log } from '../../../ports/log.ts';
 
@@ -24,21 +24,27 @@ interface Dependencies {
 interface Writing {
   /** As in `PassMemory`. */
   readonly rejected: Set<string>;
-  readonly failed: ReadonlySet<string | undefined> | undefined;
+  readonly failed?: ReadonlySet<string | undefined>;
   readonly leadership: AbortSignal;
   readonly observedMs: number;
 }
 
-/** Returns a problem for each change that has failed. */
+/** Returns a problem for each change that has failed, and the machines whose updates have begun, with their new tags. */
 export async function writeAll(changes: readonly TagChange[], context: Dependencies, writing: Writing) {
   const { leadership, observedMs } = writing;
   const writes: Promise<UpdateProblem | undefined>[] = [];
-  for (const change of changes.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+  const sorted = changes.toSorted((a, b) => rankOf(a) - rankOf(b));
+  for (const change of sorted) {
     if (leadership.aborted || context.nowMs() - observedMs > writingMs) break;
     writes.push(write(change, context, writing));
     await context.sleep(writePauseMs);
   }
-  return (await Promise.all(writes)).flatMap((problem) => problem ?? []);
+  const results = await Promise.all(writes);
+  const written = sorted.slice(0, results.length).filter((_, i) => results[i] === undefined);
+  return {
+    begun: written.filter(({ kind }) => kind === 'begin').map(({ machine, tags }) => withTags(machine, tags)),
+    failures: results.flatMap((problem) => problem ?? []),
+  };
 }
 
 /** A pass may not have time for all changes. */

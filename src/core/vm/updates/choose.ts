@@ -8,7 +8,16 @@ import {
   mayBeLaunching,
 } from './first-revision.ts';
 import { type Group, isBroken, limitOf } from './group.ts';
-import { isOverdue, isUpdating, type Machine, revisionOf, rollbackTest, updateOf, updateStartOf } from './machine.ts';
+import {
+  isChanging,
+  isOverdue,
+  isUpdating,
+  type Machine,
+  revisionOf,
+  rollbackTest,
+  updateOf,
+  updateStartOf,
+} from './machine.ts';
 import {
   crashProblem,
   limitProblems,
@@ -150,9 +159,6 @@ function chooseUnfinished(candidates: readonly Machine[], group: Group): readonl
 
 const hasFailedUpgrade = (machine: Machine): boolean => updateOf(machine) === 'failed' && !hasFailedRollback(machine);
 const isAvailable = (machine: Machine): boolean => !isUnavailable(machine);
-/** Only the mover's own updates count. Otherwise a wrong tag that a person has set would use up the limit, and never be corrected. */
-const isChanging = (machine: Machine): boolean =>
-  isUpdating(machine) && ['running', 'silent'].includes(updateOf(machine));
 const isUnavailable = (machine: Machine): boolean => !machine.isHealthy || isChanging(machine);
 
 /** As many candidates as the limit allows. Zones with fewer unavailable machines come first. */

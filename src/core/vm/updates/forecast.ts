@@ -8,9 +8,9 @@ import {
   type Machine,
   namespaceOf,
   revisionOf,
-  type Tags,
   targetFor,
   updateOf,
+  withTags,
 } from './machine.ts';
 
 export interface Forecast {
@@ -72,10 +72,6 @@ function forecastGroup(observed: readonly Machine[], { target, startMs, rules, s
     for (const each of machines.values()) if (updateOf(each) === 'running') machines.set(each.id, arrived(each));
   }
   return updates;
-}
-
-function withTags(machine: Machine, tags: Tags): Machine {
-  return { ...machine, tags: { ...machine.tags, ...tags } };
 }
 
 function needsUpdate(machine: Machine, { targetOf }: UpdateRules): boolean {

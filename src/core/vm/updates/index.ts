@@ -16,7 +16,8 @@ export {
   type Tags,
   tagKeys,
   targetFor,
+  withTags,
 } from './machine.ts';
 export type { UpdateProblem } from './problems.ts';
-export { type BrokenMachines, rememberBroken } from './removed.ts';
+export { type BrokenMachines, rememberBegun, rememberBroken } from './removed.ts';
 export { machineWaves, rememberStarts, type Starts, startFinder } from './waves.ts';

@@ -96,6 +96,10 @@ function previousOf(machine: Machine, revision: string): string {
   return left === revision ? '' : left;
 }
 
+export function withTags(machine: Machine, tags: Tags): Machine {
+  return { ...machine, tags: { ...machine.tags, ...tags } };
+}
+
 export function updateStartOf({ tags }: CloudMachine) {
   const [time = '', ...words] = (tags[tagKeys.updating] ?? '').split(' ');
   const wasHealthy = time !== '' && !words.includes('unhealthy');
@@ -149,6 +153,10 @@ export function updateOf(machine: Reporting): UpdateState {
   const isStuck = revisionOf(machine) !== '' && (state === 'failed' || state === 'pinned' || isOffline);
   return isUpdating(machine) || isStuck ? state : 'none';
 }
+
+/** Only the mover's own updates count. Otherwise a wrong tag that a person has set would use up the limit, and never be corrected. */
+export const isChanging = (machine: Machine): boolean =>
+  isUpdating(machine) && ['running', 'silent'].includes(updateOf(machine));
 
 function reportedState(report: HostReport, revision: string): UpdateState {
   const hasFailed = report.failed?.revision === revision;

@@ -2,12 +2,12 @@
 import { type Group, isBroken, limitOf } from './group.ts';
 import {
   groupOf,
+  isChanging,
   isUpdating,
   type Machine,
   revisionOf,
   tagKeys,
   targetFor,
-  updateOf,
   updateStartOf,
 } from './machine.ts';
 
@@ -25,17 +25,25 @@ export function rememberBroken(
 ): BrokenMachines {
   const isCounted = (machine: Machine): boolean => {
     // A healthy machine can break and be removed before the next pass. It counts only in an upgrade, because a rollback must go on.
-    const isSuspect = machine.isHealthy && updateOf(machine) === 'running' && !updateStartOf(machine).isRollback;
+    const isSuspect = machine.isHealthy && isChanging(machine) && !updateStartOf(machine).isRollback;
     const target = machine.isHealthy && !isSuspect ? undefined : targetFor(machine, targetOf);
     return target !== undefined && isBroken({ ...machine, isHealthy: false }, { target });
   };
   // Compute Engine creates a machine again with the same name, but without the mover's tags.
   const kept = new Set(machines.filter(({ tags }) => tagKeys.updating in tags).map(({ id }) => id));
   const gone = last?.present.filter(({ id }) => !kept.has(id)) ?? [];
-  const byUpdate = new Map(
-    [...(last?.removed ?? []), ...gone].map((each) => [`${each.id} ${each.tags[tagKeys.updating]}`, each]),
-  );
+  const byUpdate = new Map([...(last?.removed ?? []), ...gone].map((each) => [updateKey(each), each]));
+  // A list of EC2 can lack tags that were just set.
+  for (const each of machines) byUpdate.delete(updateKey(each));
   return { present: machines.filter(isCounted), removed: [...byUpdate.values()].filter(isCounted) };
+}
+
+const updateKey = ({ id, tags }: Machine): string => `${id} ${tags[tagKeys.updating]}`;
+
+/** Adds the machines whose upgrade has just begun, because they can break and be removed before the next pass. */
+export function rememberBegun(known: BrokenMachines, begun: readonly Machine[]): BrokenMachines {
+  const upgraded = begun.filter((each) => updateStartOf(each).wasHealthy && !updateStartOf(each).isRollback);
+  return { ...known, present: [...known.present, ...upgraded.map((each) => ({ ...each, isHealthy: false }))] };
 }
 
 /** A machine that shuts down is unhealthy too. So removed machines count only until a healthy machine of their group has ended its update. */
