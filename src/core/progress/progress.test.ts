@@ -272,6 +272,13 @@ test('a hold that the label of the namespace overrides says so', () => {
   assert.equal(straggler?.message, `held on 1-25-2, but the label of the namespace gives new pods ${to}`);
 });
 
+test('a held workload has not arrived while a pod moves', () => {
+  const inventory = { revisions: new Map([to, '1-25-2'].map((each) => [each, {}])) };
+  const workload = { running: { '1-25-2': 3 }, moving: { '1-25-2': 1 } };
+  const [straggler] = progress({ inventory, workload, cluster: heldOn('1-25-2') }).stragglers;
+  assert.match(`${straggler?.message}: ${straggler?.remedy}`, /but not all pods are there yet: wait,/);
+});
+
 test('a failed move to the revision of a hold names the hold', () => {
   const stop = { ...db, to: '1-24-5', because: 'move-failed', message: 'no secret', remedy: 'fix it' } as const;
   const inventory = { revisions: new Map([to, stop.to].map((each) => [each, {}])) };

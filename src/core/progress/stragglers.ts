@@ -174,12 +174,12 @@ function isAllOn({ size, remaining }: Counted, revision: string): boolean {
 const bringPods = 'delete pods that do not start; let the mover, `fairway move` or a restart change the others';
 
 function held({ namespace, revision, untilMs, because }: Hold, workload: Counted, cluster: ClusterState): Reason {
-  const { isMachines, isBridged } = workload;
-  const hasArrived = isAllOn(workload, revision) && !workload.hasUnfinishedCall;
+  const { isMachines, isBridged, isMoving } = workload;
+  const hasArrived = isAllOn(workload, revision) && !workload.hasUnfinishedCall && !isMoving;
   const notes = `${because === '' ? '' : ` (${because})`}${hasArrived ? '' : `, but not all ${isMachines ? 'VMs' : 'pods'} are there yet`}`;
   return {
     because: 'held',
     message: `on ${revision} until ${formatRfc3339(untilMs)}${notes}${isBridged ? `; ${bridged.message}` : ''}`,
-    remedy: `${hasArrived || isMachines ? 'wait' : bringPods}, or run: ${releaseCommand(namespace)}${shellFlag('context', cluster.name)}`,
+    remedy: `${hasArrived || isMachines || isMoving ? 'wait' : bringPods}, or run: ${releaseCommand(namespace)}${shellFlag('context', cluster.name)}`,
   };
 }
