@@ -132,6 +132,7 @@ export {
   movedProxyKey,
   moverKey,
   proxyRevision,
+  revisionBeforeMove,
   revisionName,
   usesCniPlugin,
   validRevisionName,

@@ -1,5 +1,5 @@
 // The revision of the proxy that runs in a pod. The pod's label may differ from it: it can name a revision tag.
-import { asList, parseObject, textAt } from '../std/json.ts';
+import { asList, objectAt, parseObject, textAt } from '../std/json.ts';
 import { maxRevisionLength, revisionNameProblem } from '../std/revision-name.ts';
 import { defaultRevision, injectionStatusKey, injectKey, type Labels, revisionKey } from './labels.ts';
 import { proxyName } from './own-proxy.ts';
@@ -28,6 +28,13 @@ export function proxyRevision(pod: PodMetadata): string | undefined {
   const injected = revisionIn(annotations[movedProxyKey]) ?? injectedRevision(pod);
   const hasOptedOut = (labels[injectKey] ?? annotations[injectKey]) === 'false';
   return injected ?? (hasOptedOut ? (annotations[revisionKey] ?? unannotatedRevision(labels)) : undefined);
+}
+
+/** The revision that a pod leaves in an unfinished move. Its record names the next one before that proxy has started. */
+export function revisionBeforeMove({ annotations = {} }: PodMetadata): string | undefined {
+  const record = parseObject(annotations[movedProxyKey] ?? '') ?? {};
+  if (textAt(record, 'call') === undefined) return undefined;
+  return textAt(objectAt(record, 'previous'), 'revision') ?? textAt(objectAt(record, 'from'), 'revision') ?? '';
 }
 
 /** ztunnel has no annotation in the default revision, nor have the gateways of an older istioctl. The label alone does not show a proxy: istiod has it too. */

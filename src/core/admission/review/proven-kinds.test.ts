@@ -72,12 +72,14 @@ test('deleted and invented owners need limited memory, and displace no others', 
   assert.equal(of(db)?.isNative, false);
 });
 
-test('the last revision follows a move in place and its failure, also if a newer pod was seen before', () => {
+test('the last revision follows a finished move in place and its failure, also if a newer pod was seen before', () => {
   const { kinds } = start(db);
   const annotations = { 'sidecar.istio.io/status': '{"containers":["istio-proxy"],"revision":"1-25-2"}' };
   const moved = { ...annotations, 'fairway.dev/moved-proxy': '{"revision":"1-26-0"}' };
+  const begun = JSON.stringify({ revision: '1-26-0', call: 'c', from: { revision: '1-25-2' } });
   const revisions = [
     { annotations, ...newer, uid: 'b' },
+    { annotations: { ...annotations, 'fairway.dev/moved-proxy': begun }, uid: 'a' },
     { annotations: moved, uid: 'a' },
     { annotations, uid: 'c' },
     { annotations, uid: 'a' },
@@ -85,5 +87,5 @@ test('the last revision follows a move in place and its failure, also if a newer
     kinds.put(podOf(db, 'containers', metadata));
     return kinds.revisionOf({ ...db, templateHash: '' });
   });
-  assert.deepEqual(revisions, ['1-25-2', '1-26-0', '1-26-0', '1-25-2']);
+  assert.deepEqual(revisions, ['1-25-2', '1-25-2', '1-26-0', '1-26-0', '1-25-2']);
 });

@@ -9,6 +9,7 @@ import {
   movedProxyKey,
   nativeSidecarKey,
   proxyRevision,
+  revisionBeforeMove,
   textMap,
   usesCniPlugin,
   validRevisionName,
@@ -150,7 +151,7 @@ function proofOf(pod: unknown): Proof | undefined {
     precededRules: !isNative && usesCniPlugin({ annotations }) === false,
     isGuarded: guardAnnotation in annotations,
     chosenBy: nativeSidecarKey in annotations ? undefined : validRevisionName(injectedRevision({ annotations }) ?? ''),
-    revision: validRevisionName(proxyRevision({ annotations }) ?? ''),
+    revision: validRevisionName(revisionBeforeMove({ annotations }) ?? proxyRevision({ annotations }) ?? ''),
     podUid: textAt(metadata, 'uid') ?? '',
     isMoved: movedProxyKey in annotations,
   };

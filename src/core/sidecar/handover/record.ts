@@ -1,6 +1,6 @@
 // The annotation in which a handover records what it changed about a pod. Any later call can continue or undo it, from any machine.
 import { type JsonObject, objectAt, parseObject, textAt, textsAt, withoutUndefined } from '../../std/json.ts';
-import { movedProxyKey, moverKey } from '../../workload/index.ts';
+import { movedProxyKey, moverKey, revisionBeforeMove } from '../../workload/index.ts';
 import { hasRunningBridge, type Pod, proxyStatusOf } from './pod.ts';
 
 export const recordKey = movedProxyKey;
@@ -110,7 +110,5 @@ export interface Destination {
 
 /** The revision from which an unfinished call of `fairway move` takes the pod. */
 export function leftRevision(pod: Annotated): string | undefined {
-  if (!hasUnfinishedCall(pod)) return undefined;
-  const record = parseObject(pod.metadata.annotations?.[recordKey] ?? '') ?? {};
-  return textAt(objectAt(record, 'previous'), 'revision') ?? textAt(objectAt(record, 'from'), 'revision') ?? '';
+  return hasUnfinishedCall(pod) ? revisionBeforeMove(pod.metadata) : undefined;
 }
