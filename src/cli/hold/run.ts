@@ -59,7 +59,7 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
     if (warning !== undefined || problems.some(({ severity }) => severity === 'error')) io.exitCode = 1;
     if (warning !== undefined) writeLine(io.stderr, `warning: ${warning}`);
     writeProblems(problems, io);
-    writeLine(io.stdout, 'If the mover is on in this cluster, it moves the running pods now.');
+    writeLine(io.stdout, `If the mover is on in this cluster, it moves the running pods now${exceptionOf(problems)}.`);
     const move = withAccess(`fairway move -n ${namespace}`, flags);
     writeLine(io.stdout, `Otherwise run \`${move}\`${isFollowed ? ', or restart them' : ''}.`);
     if (warning !== undefined)
@@ -83,6 +83,12 @@ async function placeAndCheck(cluster: Cluster, hold: Hold, io: Io) {
     ...(await readNewPodProblems(each, hold).catch(unchecked)),
   ]);
   return { warning, problems };
+}
+
+function exceptionOf(problems: readonly Problem[]): string {
+  return problems.some(({ code }) => code === 'config-loses-pods')
+    ? ', but may refuse those that lose configuration'
+    : '';
 }
 
 const riskCodes = ['template-rejected', 'gateway-revision', 'sidecar-kind', 'sidecar-rejected', 'pods-rejected'];

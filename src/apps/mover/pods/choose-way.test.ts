@@ -110,6 +110,12 @@ for (const [what, object, tag, expected, isUrgent = false] of rows)
     assert.match('because' in choice ? choice.because : choice.kind, expected);
   });
 
+test('the remedy of a refused hold first names the command that moves the pod', async () => {
+  const { pod, context } = replaceable(injected('b', '1.26.0'), undefined, selectingOf(policy));
+  const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'], isUrgent: true });
+  assert.match('remedy' in choice ? choice.remedy : '', /^to move without that object, run `fairway move -n shop`/);
+});
+
 /** Returns the chosen way, or the reason for the refusal. */
 async function chooseInPlace(
   pod: ReturnType<typeof injectedPod>,

@@ -69,7 +69,7 @@ async function tryInPlace(context: WayContext, pod: Pod, request: Request): Prom
   if (prepared.kind === 'current') return { kind: 'later', because: `it has the proxy of ${to}` };
   if (prepared.kind === 'refused') return refused('in-place', prepared.refusal);
   const refusal =
-    warningRefusal(prepared.warnings, { isBack, mayStay: isUrgent || hasBegun }) ??
+    warningRefusal(prepared.warnings, request, isBack) ??
     (hasBegun ? undefined : await readReplicaRefusal(cluster, pod, prepared.move));
   if (refusal !== undefined) return refused('in-place', refusal);
   return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid } };
@@ -85,17 +85,10 @@ async function readNamespaceFacts(context: WayContext, request: Request) {
 }
 
 /** `fairway move` only warns of a bridge that stays, because a person reads its output. */
-function warningRefusal(
-  warnings: readonly Problem[],
-  { isBack, mayStay }: { readonly isBack: boolean; readonly mayStay: boolean },
-): Refusal | undefined {
+function warningRefusal(warnings: readonly Problem[], request: Request, isBack: boolean): Refusal | undefined {
   const lost = isBack ? undefined : warnings.find(({ code }) => code === 'config-loses-pods');
-  if (lost !== undefined)
-    return {
-      because: `${lost.path}: ${lost.message}`,
-      hint: `${lost.hint}, or run \`fairway move --allow-config-loss\``,
-    };
-  if (mayStay) return undefined;
+  if (lost !== undefined) return configRefusal(lost, request);
+  if (request.isUrgent === true || request.hasBegun === true) return undefined;
   const reverted = isBack ? undefined : warnings.find(({ code }) => code === 'service-reverted');
   if (reverted !== undefined) return { because: reverted.message, hint: reverted.hint ?? '' };
   const stays = warnings.find(({ code }) => code === 'bridge-stays');
@@ -128,7 +121,19 @@ async function lossRefusal(
   // As in place, a pod may lose configuration when it returns to the revision that it was created with.
   const isBack = goesBack(pod, request);
   const lost = all.find(({ code }) => code === 'selector-loses-pods' || (!isBack && code === 'config-loses-pods'));
+  if (lost?.code === 'config-loses-pods') return configRefusal(lost, request);
   return lost && { because: `${lost.path}: ${lost.message}`, hint: lost.hint ?? '' };
+}
+
+/** The object may be the reason for a rollback. So the hint does not begin with a change that would apply it to the old revision too. */
+function configRefusal({ path, message, hint }: Problem, { namespace, isUrgent }: Request): Refusal {
+  return {
+    because: `${path}: ${message}`,
+    hint:
+      isUrgent === true
+        ? `to move without that object, run \`fairway move -n ${namespace}\`; if the pods need it, ${hint}`
+        : `${hint}, or run \`fairway move --allow-config-loss\``,
+  };
 }
 
 function goesBack(pod: Pod, { to, isUrgent, isForward }: Request): boolean {

@@ -1,5 +1,5 @@
 // Reports the result of a move: in the log, in metrics, and as an Event of the workload.
-import { type Move, type MoveResult } from '../../../core/progress/moves/index.ts';
+import { type Move, type MoveResult, remedyOf } from '../../../core/progress/moves/index.ts';
 import { workloadKey } from '../../../core/rollout/inventory/index.ts';
 import { type EventSource, sendEvent } from '../../shared/send-event.ts';
 import type { MoverMetrics } from '../metrics.ts';
@@ -25,7 +25,7 @@ export async function reportMove(context: ReportContext, move: Move, result: Mov
   const message =
     result.kind === 'moved'
       ? `${pod.name} has moved to revision ${to} (${result.way})${remarkOf(result)}`
-      : `${pod.name} cannot move to revision ${to}: ${result.because}. What to do: ${result.remedy}`;
+      : `${pod.name} cannot move to revision ${to}: ${result.because}. What to do: ${remedyOf(move, result)}`;
   const regarding = { namespace, kind, name, uid };
   await sendEvent(context, { component: 'mover', action: 'Move', ...events[result.kind], message, regarding });
 }

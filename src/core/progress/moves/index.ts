@@ -19,5 +19,6 @@ export {
   markDraining,
   nextMoves,
   passMs,
+  remedyOf,
   type Schedule,
 } from './schedule.ts';

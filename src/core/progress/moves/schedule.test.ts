@@ -179,6 +179,19 @@ for (const proxiesPerMinute of [2, 14, 120, 600])
     assert.ok(proxies <= 2 * proxiesPerMinute && proxies >= 1.8 * proxiesPerMinute, String(proxies));
   });
 
+test('the remedy of a failed upgrade names the hold that keeps new pods on the old revision', () => {
+  const cluster = new Cluster({}, ['held/web/0', 'shop/web/0']);
+  cluster.pass();
+  cluster.end(failed);
+  assert.deepEqual(
+    cluster.schedule.stops.map(({ remedy }) => remedy),
+    [
+      'push it',
+      'push it. New pods may still get 1-26-0; to prevent that, run: fairway hold -n shop --revision 1-25-2 --because REASON',
+    ],
+  );
+});
+
 test('three failed workloads stop their namespace, also for the next leader, until the Mesh is resumed', () => {
   const cluster = new Cluster({}, workloads(9));
   assert.equal(cluster.pass().length, 3);

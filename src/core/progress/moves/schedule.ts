@@ -9,6 +9,7 @@
 import { moveCostMs, type Wave, type Way } from '../../rollout/fleet/index.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
+import { validRevisionName } from '../../workload/index.ts';
 import { isFailure, type MoverState, type Stop } from '../index.ts';
 import { againMs, lastTry, nextTry, type Try, triedKey } from './back-off.ts';
 import { beginTimes, wavesOf } from './due.ts';
@@ -165,10 +166,19 @@ function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResult): rea
   const others = stops.filter((stop) => stop !== before);
   if (result.kind === 'moved') return others;
   const { namespace, kind, name, to, pod } = move;
-  const [message, remedy] = [shortened(`${pod.name}: ${result.because}`), shortened(result.remedy)];
+  const [message, remedy] = [shortened(`${pod.name}: ${result.because}`), shortened(remedyOf(move, result))];
   const cause = withoutUndefined({ cause: result.cause });
   return [...others, { namespace, kind, name, to, because: `move-${result.kind}`, message, remedy, ...cause }];
 }
+
+/** A failure stops only the mover. Krispr still gives the revision to new pods, which may fail in the same way. */
+export function remedyOf({ reason, namespace, from, to }: Pending, { kind, remedy }: Unmoved): string {
+  if (kind !== 'failed' || reason !== 'upgrade') return remedy;
+  const hold = `fairway hold -n ${namespace} --revision ${validRevisionName(from)} --because REASON`;
+  return `${remedy}. New pods may still get ${to}; to prevent that, run: ${hold}`;
+}
+
+type Unmoved = Extract<MoveResult, { readonly remedy: string }>;
 
 const shortened = (text: string): string => escapeControls(text).slice(0, 400);
 
