@@ -469,10 +469,10 @@ test('no review fails while root and leaf are replaced', async () => {
   patchKrispr({ failurePolicy: 'Fail' }); // so that a failed review names its cause
   const total = new Map<string, number>();
   const promoted = (): boolean => pair.some((replica) => replica.log().includes('"step":"drop-previous"'));
-  const endMs = Date.now() + 150_000;
-  while (!promoted() && Date.now() < endMs)
-    for (const [result, count] of await burst(50)) total.set(result, (total.get(result) ?? 0) + count);
-  assert.ok(promoted(), 'the root has not been replaced');
+  await until('the root is replaced', async () => {
+    for (const [result, count] of await burst(2)) total.set(result, (total.get(result) ?? 0) + count);
+    return promoted();
+  });
   assert.deepEqual([...total.keys()], ['b-2/b-2']);
 });
 

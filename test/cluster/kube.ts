@@ -170,12 +170,16 @@ export async function newNamespace(name: string, labels: Readonly<Record<string,
   return name;
 }
 
-/** Polls a condition. @throws Error after three minutes */
+/**
+ * Polls a condition. In a long wait, a slow check such as kubectl gets longer pauses, so that it does not occupy a processor.
+ * @throws Error after three minutes
+ */
 export async function until(what: string, holds: () => boolean | Promise<boolean>, intervalMs = 50): Promise<void> {
-  const endMs = Date.now() + 180_000;
-  while (Date.now() < endMs) {
+  const startMs = Date.now();
+  for (let checkMs = startMs; checkMs < startMs + 180_000; checkMs = Date.now()) {
     if (await holds()) return;
-    await new Promise((resolve) => setTimeout(resolve, intervalMs));
+    const pauseMs = Math.min(5 * (Date.now() - checkMs), (checkMs - startMs) / 10, 2000);
+    await new Promise((resolve) => setTimeout(resolve, Math.max(intervalMs, pauseMs)));
   }
   throw new Error(`timed out: ${what}`);
 }
