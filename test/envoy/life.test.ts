@@ -5,12 +5,13 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { nodeProcesses } from '../../src/adapters/node/processes.ts';
+import { agentFile } from '../rig/fairway-command.ts';
 import { writeListeners } from './bootstrap.ts';
 import { crashEnvoy } from './crash.ts';
 import { getOnce, startLoad } from './load.ts';
 import { envoyVersions } from './parts.ts';
 import { runConcurrently } from './run-concurrently.ts';
-import { agentSource, hasLogged, type Scene, startScene, timeLimit, until, waitUntilReady } from './scene.ts';
+import { hasLogged, type Scene, startScene, timeLimit, until, waitUntilReady } from './scene.ts';
 import { startApp } from './servers.ts';
 
 const test = runConcurrently('start and crashes');
@@ -24,7 +25,7 @@ function wait({ ports }: Scene, seconds: number): Promise<number | null> {
     '--periodMillis=50',
     `--timeoutSeconds=${seconds}`,
   ];
-  const child = spawn(process.execPath, [agentSource, ...args], { stdio: 'ignore' });
+  const child = spawn(process.execPath, [agentFile, ...args], { stdio: 'ignore' });
   return new Promise((resolve) => child.on('exit', resolve));
 }
 

@@ -6,7 +6,7 @@ import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { fileURLToPath } from 'node:url';
+import { agentFile } from '../rig/fairway-command.ts';
 import { type Ports, writeBootstrap } from './bootstrap.ts';
 import { type EnvoyVersion, envoyBinary } from './parts.ts';
 
@@ -49,8 +49,6 @@ export interface LogEntry {
 
 /** The time limit of each test. */
 export const timeLimit = { timeout: 180_000 };
-
-export const agentSource = fileURLToPath(new URL('../../src/cli/pilot-agent.ts', import.meta.url));
 
 /** Starts a pod, and does not wait until it is ready. */
 export async function startScene(t: Pick<TestContext, 'after'>, options: SceneOptions = {}): Promise<Scene> {
@@ -127,7 +125,7 @@ function startAgent({ folder, ports, bootstrap, options }: Place): Agent {
 }
 
 function commandOf(args: readonly string[], built = process.env['FAIRWAY_AGENT']): [string, string[]] {
-  return built === undefined ? [process.execPath, [agentSource, ...args]] : [built, [...args]];
+  return built === undefined ? [process.execPath, [agentFile, ...args]] : [built, [...args]];
 }
 
 /**

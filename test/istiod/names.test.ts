@@ -8,9 +8,10 @@ import { after, before, type TestContext, test } from 'node:test';
 import { nodeMessages } from '../../src/adapters/node/messages.ts';
 import { queryBytes, readMessageText, types } from '../../src/core/sidecar/dns/testing/message-text.ts';
 import { envoyBinary } from '../envoy/parts.ts';
-import { agentSource, freePorts } from '../envoy/scene.ts';
+import { freePorts } from '../envoy/scene.ts';
 import { put } from '../envoy/secure-scene.ts';
 import { goSource, goTools } from '../rig/build.ts';
+import { agentFile } from '../rig/fairway-command.ts';
 import { eventually, type Mesh, startMesh } from './mesh.ts';
 
 let mesh: Mesh;
@@ -132,7 +133,7 @@ async function answersOf(dns: number, name: string, type: string): Promise<reado
 
 test("the name table and the answers are the same as those of Istio's agent", { timeout: 400_000 }, async (t) => {
   const istio = await readNames(t, [join(goTools('istio'), 'pilot-agent')]);
-  const ours = await readNames(t, [process.execPath, agentSource]);
+  const ours = await readNames(t, [process.execPath, agentFile]);
   assert.deepEqual(ours, istio);
   assert.deepEqual(ours.answers[4], [
     'db.shop.svc.cluster.local. A 0 AA,RD',

@@ -6,7 +6,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmdirSync, rmSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { agentSource, until } from '../envoy/scene.ts';
+import { until } from '../envoy/scene.ts';
+import { agentFile } from '../rig/fairway-command.ts';
 
 const unit = readFileSync(new URL('../../deploy/vm/fairway-agent.service', import.meta.url), 'utf8');
 /** The hierarchy of systemd with cgroup version 1, or the only one of version 2. */
@@ -31,7 +32,7 @@ test('when the agent is killed, Envoy is killed with the control group', { timeo
     rmdirSync(group);
     rmSync(folder, { recursive: true });
   });
-  const script = `echo $$ > ${group}/cgroup.procs && exec ${process.execPath} ${agentSource} proxy sidecar`;
+  const script = `echo $$ > ${group}/cgroup.procs && exec ${process.execPath} ${agentFile} proxy sidecar`;
   const stub = join(folder, 'envoy');
   writeFileSync(stub, '#!/bin/sh\nexec sleep 1000\n', { mode: 0o755 });
   const config = { customConfigFile: '/dev/null', binaryPath: stub, configPath: folder, statusPort: 0 };

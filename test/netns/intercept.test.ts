@@ -15,7 +15,7 @@ import {
   parseSavedRules,
 } from '../../src/core/sidecar/intercept/index.ts';
 import { defaultFlags } from '../../src/core/sidecar/intercept/testing/default-flags.ts';
-import { agentSource } from '../envoy/scene.ts';
+import { agentFile } from '../rig/fairway-command.ts';
 import { assertRedirects, intercepted, interceptFlags, proxyUser } from './intercepted.ts';
 import { type Namespace, namespace, podAddress } from './namespace.ts';
 
@@ -176,7 +176,7 @@ test('validation exits with 126 without a redirect, and if it does not run as th
 test('--network-namespace changes the rules of another namespace', (t) => {
   const ns = namespace(t);
   const flags = ['istio-iptables', '--network-namespace', ns.path, '-b', '*'];
-  const result = spawnSync(process.execPath, [agentSource, ...flags], { encoding: 'utf8', timeout: 60_000 });
+  const result = spawnSync(process.execPath, [agentFile, ...flags], { encoding: 'utf8', timeout: 60_000 });
   assert.equal(result.status, 0, result.stdout);
   assert.match(ns.run('iptables-save').output, /-A PREROUTING -p tcp -j ISTIO_INBOUND/);
 });

@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
-import { fileURLToPath } from 'node:url';
+import { agentFile } from '../rig/fairway-command.ts';
 
 export interface Namespace {
   /** The file of the namespace. */
@@ -22,7 +22,6 @@ interface Ran {
 }
 
 export const podAddress = { v4: '10.99.0.2', v6: 'fd99::2' } as const;
-const agent = fileURLToPath(new URL('../../src/cli/pilot-agent.ts', import.meta.url));
 
 let created = 0;
 
@@ -53,7 +52,7 @@ export function namespace(t: TestContext, etc: Readonly<Record<string, string>> 
     path: `/var/run/netns/${name}`,
     run,
     start,
-    iptables: (...flags) => run(process.execPath, agent, 'istio-iptables', ...flags),
+    iptables: (...flags) => run(process.execPath, agentFile, 'istio-iptables', ...flags),
   };
 }
 
