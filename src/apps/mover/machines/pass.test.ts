@@ -242,6 +242,16 @@ for (const passes of [0, 1])
     assert.equal(count, 2);
   });
 
+test('a list without the newest tags does not make machines count as removed', async () => {
+  const context = new Simulation(9).context(async (perform) => perform());
+  const stale = await context.cloud.list();
+  const readRules = async () => ({ ...(await context.readRules()), slotOf: () => 0 });
+  const cloud = { list: async () => stale, setTags: async () => {} };
+  const memory = { rejected: new Set<string>() };
+  const pass = () => runPass({ ...context, cloud, readRules }, new AbortController().signal, memory);
+  assert.deepEqual([await pass(), await pass()], [[], []]);
+});
+
 for (const [what, edit] of Object.entries({
   pause: { isPaused: true },
   freeze: { mover: { ...defaultMover, freezes: [{ fromMs: 0, toMs: Date.UTC(9999, 0) }] } },

@@ -428,13 +428,19 @@ for (const [from, to, isHeld, isRollback] of [
   ['1-26-0', '1-26-0-b', true, false],
   ['stable', 'canary', true, false],
 ] as const)
-  test(`${isHeld ? 'a hold' : 'an edit'} from ${from} to ${to} is ${isRollback ? 'a' : 'no'} rollback without a previous revision`, () => {
-    const machines = machinesOf(many(2)).map((each) => ({ ...each, tags: tagged(from) }));
-    const rules = { ...usual, targetOf: () => to, isHeld: () => isHeld, mover: { ...defaultMover, ...frozen } };
+  test(`${isHeld ? 'a hold' : 'an edit'} from ${from} to ${to} is ${isRollback ? 'a' : 'no'} rollback, whatever the previous revision`, () => {
+    const tags = [{ ...tagged(from), [tagKeys.previous]: '1-25-2' }, tagged(from)];
+    const machines = machinesOf(many(2)).map((each, i) => ({ ...each, tags: tags[i] ?? {} }));
+    const rules = {
+      ...usual,
+      targetOf: () => to,
+      isHeld: () => isHeld,
+      mover: { ...defaultMover, ...frozen, ...limit(2) },
+    };
     const begun = decideUpdates(machines, rules, nowMs).changes.filter(({ kind }) => kind === 'begin');
     assert.deepEqual(
-      begun.map(({ tags }) => tags[tagKeys.updating]),
-      isRollback ? ['2026-01-05T00:00:00.000Z rollback'] : [],
+      begun.map((each) => each.tags[tagKeys.updating]?.split(' ')[1]),
+      isRollback ? ['rollback', 'rollback'] : [],
     );
   });
 

@@ -62,21 +62,20 @@ export interface Direction {
 
 /** Returns a test of whether the target is a rollback for a machine. A lower version is one. So is the previous revision, unless its version is higher. */
 export function rollbackTest(target: string, { fleet, isHeld }: Direction): (machine: Reporting) => boolean {
-  const known = new Map<string, Readonly<Record<'isDown' | 'isUp' | 'isHeldBack', boolean>>>();
+  const known = new Map<string, Readonly<Record<'isDown' | 'isUp', boolean>>>();
   return (machine) => {
     const revision = presentRevision(machine);
     if (revision === target && revisionOf(machine) !== target && updateOf(machine) !== 'none') return true;
     // Its tag must not lead to the bad revision when the pin is removed.
     if (updateOf(machine) === 'pinned' && isLowerVersion(target, revisionOf(machine), fleet)) return true;
     const step = known.get(revision) ?? {
-      isDown: isLowerVersion(target, revision, fleet),
+      // A hold must also work for machines without this previous revision, such as those from a launch template.
+      isDown: (isHeld === true ? isOlder : isLowerVersion)(target, revision, fleet),
       isUp: isLowerVersion(revision, target, fleet),
-      isHeldBack: isHeld === true && isOlder(target, revision, fleet),
     };
     known.set(revision, step);
-    const previous = machine.tags[tagKeys.previous] ?? '';
-    // A name such as `default` or `blue` can be used again for a higher version. A machine from a launch template has no previous revision.
-    return step.isDown || (previous === '' ? step.isHeldBack : previous === target && !step.isUp);
+    // A name such as `default` or `blue` can be used again for a higher version.
+    return step.isDown || (machine.tags[tagKeys.previous] === target && !step.isUp);
   };
 }
 

@@ -15,6 +15,8 @@ import {
 export interface BrokenMachines {
   readonly present: readonly Machine[];
   readonly removed: readonly Machine[];
+  /** The last pass has begun their upgrades. */
+  readonly begun?: readonly Machine[];
 }
 
 /** @param last the result of the last pass */
@@ -31,10 +33,11 @@ export function rememberBroken(
   };
   // Compute Engine creates a machine again with the same name, but without the mover's tags.
   const kept = new Set(machines.filter(({ tags }) => tagKeys.updating in tags).map(({ id }) => id));
-  const gone = last?.present.filter(({ id }) => !kept.has(id)) ?? [];
-  const byUpdate = new Map([...(last?.removed ?? []), ...gone].map((each) => [updateKey(each), each]));
   // A list of EC2 can lack tags that were just set.
-  for (const each of machines) byUpdate.delete(updateKey(each));
+  const listed = new Set(machines.map(({ id }) => id));
+  const { present = [], begun = [] } = last ?? {};
+  const gone = [...present.filter(({ id }) => !kept.has(id)), ...begun.filter(({ id }) => !listed.has(id))];
+  const byUpdate = new Map([...(last?.removed ?? []), ...gone].map((each) => [updateKey(each), each]));
   return { present: machines.filter(isCounted), removed: [...byUpdate.values()].filter(isCounted) };
 }
 
@@ -43,7 +46,7 @@ const updateKey = ({ id, tags }: Machine): string => `${id} ${tags[tagKeys.updat
 /** Adds the machines whose upgrade has just begun, because they can break and be removed before the next pass. */
 export function rememberBegun(known: BrokenMachines, begun: readonly Machine[]): BrokenMachines {
   const upgraded = begun.filter((each) => updateStartOf(each).wasHealthy && !updateStartOf(each).isRollback);
-  return { ...known, present: [...known.present, ...upgraded.map((each) => ({ ...each, isHealthy: false }))] };
+  return { ...known, begun: upgraded.map((each) => ({ ...each, isHealthy: false })) };
 }
 
 /** A machine that shuts down is unhealthy too. So removed machines count only until a healthy machine of their group has ended its update. */
