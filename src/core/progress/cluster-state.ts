@@ -1,8 +1,7 @@
 // What is known of one cluster, and whether its mover works.
-import { type Fleet, remutateAfterMs, unlabelledAction } from '../rollout/fleet/index.ts';
+import { type Fleet, unlabelledAction } from '../rollout/fleet/index.ts';
 import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
-import { type ClusterInventory, labelledRevision, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
-import { hiddenDefault, lostPodWarnings, tieProblems, unservedWarnings } from '../rollout/plan/index.ts';
+import { type ClusterInventory, workloadKey } from '../rollout/inventory/index.ts';
 import { type Assignment, createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
 import { clockSkewMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
@@ -98,55 +97,9 @@ export function effectiveHolds(cluster: ClusterState): ReadonlyMap<string, Hold>
   return new Map([...(holds ?? [])].filter(([namespace]) => wantedRevision(namespace, facts)?.hold !== undefined));
 }
 
-/** The warnings of `plan` about the revisions of rollouts.yml: objects that lose pods with them, and those that are not installed. */
-export function planWarnings(cluster: ClusterState): readonly Problem[] {
-  const { name, inventory } = cluster;
-  const resolve = resolverOf(cluster);
-  const { workloads, revisions } = inventory;
-  const labelled = new Set(
-    inventory.namespaces.filter((each) => labelledRevision(each, revisions) !== undefined).map((each) => each.name),
-  );
-  const withProxies = workloads.filter(({ namespace, running }) => running !== undefined && !labelled.has(namespace));
-  const following = new Map(withProxies.map(({ namespace }) => [namespace, resolve(namespace)]));
-  const assignments = workloads.map(({ namespace }) => resolve(namespace));
-  const problems = [
-    ...tieProblems(following),
-    ...lostPodWarnings(workloads, resolve),
-    ...unservedWarnings({ following, revisions }),
-    ...hiddenDefault(assignments, resolveTag('default', revisions), cluster.fleet),
-    ...silentWarnings(cluster, labelled),
-  ];
-  return inCluster({ name }, problems);
-}
-
 /** Adds the name of the cluster, if there are several. */
 export function inCluster({ name }: Pick<ClusterState, 'name'>, problems: readonly Problem[]): readonly Problem[] {
   return name === '' ? problems : problems.map((each) => ({ ...each, message: `${name}: ${each.message}` }));
-}
-
-/**
- * Warns if new pods request a revision that is down. Krispr's webhook keeps the label of a recent deploy, also after a rollback.
- * @param labelled namespaces with a revision label, which get a label command instead
- */
-function silentWarnings(cluster: ClusterState, labelled: ReadonlySet<string>): readonly Problem[] {
-  const { inventory, fleet, silent = [], krispr } = cluster;
-  if (krispr === 'policy') return [];
-  const lacksKrispr = krispr === 'none';
-  const [resolve, holds] = [resolverOf(cluster), effectiveHolds(cluster)];
-  return [...new Set(silent)].flatMap((down) => {
-    const leaving = inventory.workloads.filter(({ namespace, revision }) => {
-      if (revision !== down || labelled.has(namespace)) return false;
-      const to = resolve(namespace);
-      if (to.kind !== 'assigned' || to.revision === down) return false;
-      const isRetired = fleet.revisions?.get(down)?.retired === true;
-      return lacksKrispr || !(holds.has(namespace) || isRetired || remutateAfterMs(fleet, to.bucket, down) === 0);
-    });
-    if (leaving.length === 0) return [];
-    const message = `the control plane or injector of ${down} is down, and new pods of ${listNames(leaving.map(workloadKey))} still request it`;
-    const byKrispr = lacksKrispr ? '' : `set revisions.${down}.remutateAfter to 0 in fairway.yml, or `;
-    const hint = `before you restart them, ${byKrispr}deploy them again`;
-    return { code: 'injector-silent', severity: 'warning', message, hint };
-  });
 }
 
 /** Kinds that always have pods. */

@@ -4,7 +4,6 @@ export {
   type ClusterState,
   effectiveHolds,
   inCluster,
-  planWarnings,
   resolverOf,
   uncountedProblems,
 } from './cluster-state.ts';
@@ -22,6 +21,7 @@ export {
   type StuckGroup,
   stoppedRevisions,
 } from './mover-state.ts';
+export { planWarnings } from './plan-warnings.ts';
 export { missesDate, type ProgressInput, progressOf, shownRevisions } from './progress.ts';
 export { type Progress, progressJsonSchema, type Remaining, type Share, type Straggler } from './schema.ts';
 export { labelCommands } from './stragglers.ts';

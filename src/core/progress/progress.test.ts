@@ -469,6 +469,15 @@ test("the image of its istiod shows that a revision such as canary rejects a wor
   assert.match(stragglers[0]?.remedy ?? '', /^first correct the annotations/);
 });
 
+test('a namespace whose revision is down gets a warning, unless a hold replaces it', () => {
+  const inventory = { revisions: new Map([to, '1-25-2'].map((each) => [each, {}])) };
+  const messages = (cluster: Partial<ClusterState>) =>
+    planWarnings(clusterOf({ cluster, inventory })).map(({ message }) => message);
+  assert.match(messages({ silent: [to] }).join(), /1-26-0 is down, so pods of shop cannot start/);
+  assert.deepEqual(messages({ silent: [to], ...heldOn('1-25-2') }), []);
+  assert.match(messages({ silent: ['1-25-2'], ...heldOn('1-25-2') }).join(), /1-25-2 is down, so pods of shop/);
+});
+
 test('a workload that should leave a revision whose istiod is down gets a warning, because its new pods request it', () => {
   const workload = { revision: '1-25-2', injected: '1-25-2' };
   const codes = (scene: Case) => planWarnings(clusterOf({ workload, ...scene })).map(({ code }) => code);

@@ -8,7 +8,8 @@ export interface Try {
   readonly waitMs: number;
 }
 
-const backOff = { firstMs: 5000, longestMs: 3_600_000, interruptedMs: 60_000 };
+/** A hold or a rollback must begin soon after the cause of its refusal has gone, such as an injector that was down. */
+const backOff = { firstMs: 5000, longestMs: 3_600_000, rescueMs: 300_000, interruptedMs: 60_000 };
 
 /** A back-off ends when the key changes. The label of the namespace may have caused the refusal. Crashes have their own back-off. */
 export const triedKey = (uid: string, of: Pending, hasCrashed = of.hasCrashed === true): string =>
@@ -17,8 +18,10 @@ export const triedKey = (uid: string, of: Pending, hasCrashed = of.hasCrashed ==
 /** Holds and rollbacks accept more than upgrades, so the back-off of an upgrade does not delay them. */
 export function lastTry(tried: ReadonlyMap<string, Try>, uid: string, of: Pending): Try | undefined {
   const last = tried.get(triedKey(uid, of));
-  return last && !isUrgent(last) && (of.reason === 'held' || of.reason === 'rollback') ? undefined : last;
+  return last && !isUrgent(last) && isRescue(of.reason) ? undefined : last;
 }
+
+const isRescue = (reason: Pending['reason']): boolean => reason === 'held' || reason === 'rollback';
 
 /** Nothing checks the new proxy of an interrupted move. So that move does not inherit the back-off of earlier refusals, and its own is short. */
 export function againMs(last: Try | undefined, { reason }: Pending): number {
@@ -31,6 +34,7 @@ export function againMs(last: Try | undefined, { reason }: Pending): number {
 export function nextTry(last: Try | undefined, { reason }: Pending, nowMs: number, pauseMs?: number): Try {
   const isNewlyInterrupted = reason === 'interrupted' && last?.reason !== reason;
   const count = isNewlyInterrupted ? 0 : (last?.count ?? 0);
-  const waitMs = pauseMs ?? Math.min(backOff.firstMs * 2 ** count, backOff.longestMs);
+  const longestMs = isRescue(reason) ? backOff.rescueMs : backOff.longestMs;
+  const waitMs = pauseMs ?? Math.min(backOff.firstMs * 2 ** count, longestMs);
   return { count: count + 1, reason, endedMs: nowMs, waitMs };
 }

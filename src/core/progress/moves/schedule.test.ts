@@ -179,6 +179,15 @@ for (const proxiesPerMinute of [2, 14, 120, 600])
     assert.ok(proxies <= 2 * proxiesPerMinute && proxies >= 1.8 * proxiesPerMinute, String(proxies));
   });
 
+test('a hold is tried again every five minutes, and an upgrade less often', () => {
+  const cluster = new Cluster({}, ['held/web/0', 'shop/web/0']);
+  for (let i = 0; i < 12; i++) {
+    cluster.pass(dayMs);
+    cluster.end({ kind: 'later', because: 'failed calling webhook' });
+  }
+  assert.deepEqual([cluster.pass(299_000), cluster.pass()], [[], ['held/web/0']]);
+});
+
 test('the remedy of a failed upgrade names the hold that keeps new pods on the old revision', () => {
   const cluster = new Cluster({}, ['held/web/0', 'shop/web/0']);
   cluster.pass();

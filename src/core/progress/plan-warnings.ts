@@ -1,0 +1,71 @@
+// Warnings about the revisions that rollouts.yml gives the namespaces of one cluster.
+import { remutateAfterMs } from '../rollout/fleet/index.ts';
+import { labelledRevision, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
+import { hiddenDefault, lostPodWarnings, tieProblems, unservedWarnings } from '../rollout/plan/index.ts';
+import type { Assignment } from '../rollout/spec/index.ts';
+import type { Problem } from '../std/errors.ts';
+import { listNames } from '../std/list-names.ts';
+import { type ClusterState, effectiveHolds, inCluster, resolverOf } from './cluster-state.ts';
+
+/** The warnings of `plan` about the revisions of rollouts.yml: objects that lose pods with them, and those that are not installed. */
+export function planWarnings(cluster: ClusterState): readonly Problem[] {
+  const { name, inventory } = cluster;
+  const resolve = resolverOf(cluster);
+  const { workloads, revisions } = inventory;
+  const labelled = new Set(
+    inventory.namespaces.filter((each) => labelledRevision(each, revisions) !== undefined).map((each) => each.name),
+  );
+  const withProxies = workloads.filter(({ namespace, running }) => running !== undefined && !labelled.has(namespace));
+  const following = new Map(withProxies.map(({ namespace }) => [namespace, resolve(namespace)]));
+  const assignments = workloads.map(({ namespace }) => resolve(namespace));
+  const problems = [
+    ...tieProblems(following),
+    ...lostPodWarnings(workloads, resolve),
+    ...unservedWarnings({ following, revisions }),
+    ...hiddenDefault(assignments, resolveTag('default', revisions), cluster.fleet),
+    ...silentWarnings(cluster, labelled),
+    ...silentTargets(cluster, following),
+  ];
+  return inCluster({ name }, problems);
+}
+
+/**
+ * Warns if new pods request a revision that is down. Krispr's webhook keeps the label of a recent deploy, also after a rollback.
+ * @param labelled namespaces with a revision label, which get a label command instead
+ */
+function silentWarnings(cluster: ClusterState, labelled: ReadonlySet<string>): readonly Problem[] {
+  const { inventory, fleet, silent = [], krispr } = cluster;
+  if (krispr === 'policy') return [];
+  const lacksKrispr = krispr === 'none';
+  const [resolve, holds] = [resolverOf(cluster), effectiveHolds(cluster)];
+  return [...new Set(silent)].flatMap((down) => {
+    const leaving = inventory.workloads.filter(({ namespace, revision }) => {
+      if (revision !== down || labelled.has(namespace)) return false;
+      const to = resolve(namespace);
+      if (to.kind !== 'assigned' || to.revision === down) return false;
+      const isRetired = fleet.revisions?.get(down)?.retired === true;
+      return lacksKrispr || !(holds.has(namespace) || isRetired || remutateAfterMs(fleet, to.bucket, down) === 0);
+    });
+    if (leaving.length === 0) return [];
+    const message = `the control plane or injector of ${down} is down, and new pods of ${listNames(leaving.map(workloadKey))} still request it`;
+    const byKrispr = lacksKrispr ? '' : `set revisions.${down}.remutateAfter to 0 in fairway.yml, or `;
+    const hint = `before you restart them, ${byKrispr}deploy them again`;
+    return { code: 'injector-silent', severity: 'warning', message, hint };
+  });
+}
+
+/** Warns if namespaces are to use a revision that is down. The mover then only waits, so no row shows the cause. */
+function silentTargets(cluster: ClusterState, following: ReadonlyMap<string, Assignment>): readonly Problem[] {
+  const { inventory, silent = [] } = cluster;
+  const holds = effectiveHolds(cluster);
+  const byTarget = Map.groupBy(following, ([namespace, to]) =>
+    to.kind === 'assigned' ? resolveTag(holds.get(namespace)?.revision ?? to.revision, inventory.revisions) : undefined,
+  );
+  return [...new Set(silent)].flatMap((down) => {
+    const namespaces = byTarget.get(down)?.map(([namespace]) => namespace);
+    if (namespaces === undefined) return [];
+    const message = `the control plane or injector of ${down} is down, so pods of ${listNames(namespaces)} cannot start with it or move to it`;
+    const hint = 'start it, or give these namespaces another revision';
+    return { code: 'injector-silent', severity: 'warning', message, hint };
+  });
+}
