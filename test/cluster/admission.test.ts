@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Connection, connect } from '../../src/adapters/kube/connect.ts';
 import { residentMegabytes, sendUnfinishedBodies } from './attack.ts';
 import { breaksWithKey, type FakeInjector, injectedBy } from './fake-injector.ts';
@@ -469,10 +470,9 @@ test('no review fails while root and leaf are replaced', async () => {
   patchKrispr({ failurePolicy: 'Fail' }); // so that a failed review names its cause
   const total = new Map<string, number>();
   const promoted = (): boolean => pair.some((replica) => replica.log().includes('"step":"drop-previous"'));
-  await until('the root is replaced', async () => {
-    for (const [result, count] of await burst(2)) total.set(result, (total.get(result) ?? 0) + count);
-    return promoted();
-  });
+  for (const endMs = Date.now() + 150_000; !promoted() && Date.now() < endMs; await sleep(50))
+    for (const [result, count] of await burst(1)) total.set(result, (total.get(result) ?? 0) + count);
+  assert.ok(promoted(), 'the root has not been replaced');
   assert.deepEqual([...total.keys()], ['b-2/b-2']);
 });
 

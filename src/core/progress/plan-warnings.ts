@@ -2,7 +2,6 @@
 import { remutateAfterMs } from '../rollout/fleet/index.ts';
 import { labelledRevision, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
 import { hiddenDefault, lostPodWarnings, tieProblems, unservedWarnings } from '../rollout/plan/index.ts';
-import type { Assignment } from '../rollout/spec/index.ts';
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { type ClusterState, effectiveHolds, inCluster, resolverOf } from './cluster-state.ts';
@@ -24,7 +23,7 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
     ...unservedWarnings({ following, revisions }),
     ...hiddenDefault(assignments, resolveTag('default', revisions), cluster.fleet),
     ...silentWarnings(cluster, labelled),
-    ...silentTargets(cluster, following),
+    ...silentTargets(cluster),
   ];
   return inCluster({ name }, problems);
 }
@@ -55,17 +54,27 @@ function silentWarnings(cluster: ClusterState, labelled: ReadonlySet<string>): r
 }
 
 /** Warns if namespaces are to use a revision that is down. The mover then only waits, so no row shows the cause. */
-function silentTargets(cluster: ClusterState, following: ReadonlyMap<string, Assignment>): readonly Problem[] {
+function silentTargets(cluster: ClusterState): readonly Problem[] {
   const { inventory, silent = [] } = cluster;
-  const holds = effectiveHolds(cluster);
-  const byTarget = Map.groupBy(following, ([namespace, to]) =>
-    to.kind === 'assigned' ? resolveTag(holds.get(namespace)?.revision ?? to.revision, inventory.revisions) : undefined,
-  );
+  const inMesh = inventory.workloads.filter(({ running, injected }) => (running ?? injected) !== undefined);
+  const byTarget = Map.groupBy(new Set(inMesh.map(({ namespace }) => namespace)), targetFinder(cluster));
   return [...new Set(silent)].flatMap((down) => {
-    const namespaces = byTarget.get(down)?.map(([namespace]) => namespace);
+    const namespaces = byTarget.get(down);
     if (namespaces === undefined) return [];
     const message = `the control plane or injector of ${down} is down, so pods of ${listNames(namespaces)} cannot start with it or move to it`;
     const hint = 'start it, or give these namespaces another revision';
     return { code: 'injector-silent', severity: 'warning', message, hint };
   });
+}
+
+/** The label of a namespace wins over its hold, and a hold wins over rollouts.yml. */
+function targetFinder(cluster: ClusterState): (namespace: string) => string | undefined {
+  const { namespaces, revisions } = cluster.inventory;
+  const labels = new Map(namespaces.map((each) => [each.name, labelledRevision(each, revisions)]));
+  const [resolve, holds] = [resolverOf(cluster), effectiveHolds(cluster)];
+  return (namespace) => {
+    const to = resolve(namespace);
+    const wanted = to.kind === 'assigned' ? (holds.get(namespace)?.revision ?? to.revision) : undefined;
+    return labels.get(namespace) ?? (wanted && resolveTag(wanted, revisions));
+  };
 }

@@ -275,8 +275,12 @@ test('a hold that the label of the namespace overrides says so', () => {
 test('a held workload has not arrived while a pod moves', () => {
   const inventory = { revisions: new Map([to, '1-25-2'].map((each) => [each, {}])) };
   const workload = { running: { '1-25-2': 3 }, moving: { '1-25-2': 1 } };
-  const [straggler] = progress({ inventory, workload, cluster: heldOn('1-25-2') }).stragglers;
-  assert.match(`${straggler?.message}: ${straggler?.remedy}`, /but not all pods are there yet: wait,/);
+  const shown = (more: Partial<InventoryWorkload>) => {
+    const [row] = progress({ inventory, workload: { ...workload, ...more }, cluster: heldOn('1-25-2') }).stragglers;
+    return `${row?.message}: ${row?.remedy}`;
+  };
+  assert.match(shown({}), /but not all pods are there yet: wait,/);
+  assert.match(shown({ hasUnfinishedCall: true }), /but not all pods are there yet: .*`fairway move`/);
 });
 
 test('a failed move to the revision of a hold names the hold', () => {
@@ -477,6 +481,18 @@ test('a namespace whose revision is down gets a warning, unless a hold replaces 
   assert.deepEqual(messages({ silent: [to], ...heldOn('1-25-2') }), []);
   assert.match(messages({ silent: ['1-25-2'], ...heldOn('1-25-2') }).join(), /1-25-2 is down, so pods of shop/);
 });
+
+const withoutPods = { ...db, pods: 3, outsideMesh: false };
+for (const [what, scene, expected] of [
+  ['has lost all its pods', { inventory: { workloads: [{ ...withoutPods, injected: '1-25-2' }] } }, true],
+  ['has the label of that revision', { assigned: '1-25-2', inventory: labelled }, true],
+  ['has the label of another revision', { inventory: oldLabel }, false],
+  ['has no workload in the mesh', { inventory: { workloads: [withoutPods] } }, false],
+] as const)
+  test(`a revision that is down, and a namespace that ${what}`, () => {
+    const codes = planWarnings(clusterOf({ ...scene, cluster: { silent: [to] } })).map(({ code }) => code);
+    assert.equal(codes.includes('injector-silent'), expected);
+  });
 
 test('a workload that should leave a revision whose istiod is down gets a warning, because its new pods request it', () => {
   const workload = { revision: '1-25-2', injected: '1-25-2' };

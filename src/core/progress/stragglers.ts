@@ -177,9 +177,11 @@ function held({ namespace, revision, untilMs, because }: Hold, workload: Counted
   const { isMachines, isBridged, isMoving } = workload;
   const hasArrived = isAllOn(workload, revision) && !workload.hasUnfinishedCall && !isMoving;
   const notes = `${because === '' ? '' : ` (${because})`}${hasArrived ? '' : `, but not all ${isMachines ? 'VMs' : 'pods'} are there yet`}`;
+  // A call of `fairway move` may have been killed.
+  const isOnItsWay = isMachines || (isMoving && !workload.hasUnfinishedCall);
   return {
     because: 'held',
     message: `on ${revision} until ${formatRfc3339(untilMs)}${notes}${isBridged ? `; ${bridged.message}` : ''}`,
-    remedy: `${hasArrived || isMachines || isMoving ? 'wait' : bringPods}, or run: ${releaseCommand(namespace)}${shellFlag('context', cluster.name)}`,
+    remedy: `${hasArrived || isOnItsWay ? 'wait' : bringPods}, or run: ${releaseCommand(namespace)}${shellFlag('context', cluster.name)}`,
   };
 }

@@ -131,7 +131,7 @@ function configRefusal({ path, message, hint }: Problem, { namespace, isUrgent }
     because: `${path}: ${message}`,
     hint:
       isUrgent === true
-        ? `to move without that object, run \`fairway move -n ${namespace}\`; if the pods need it, ${hint}`
+        ? `to move without that object, run \`fairway move -n ${namespace}\` in this cluster; if the pods need it, ${hint}`
         : `${hint}, or run \`fairway move --allow-config-loss\``,
   };
 }

@@ -196,7 +196,7 @@ test('the remedy of a failed upgrade names the hold that keeps new pods on the o
     cluster.schedule.stops.map(({ remedy }) => remedy),
     [
       'push it',
-      'push it. New pods may still get 1-26-0; to prevent that, run: fairway hold -n shop --revision 1-25-2 --because REASON',
+      'push it. New pods may still get 1-26-0; to prevent that, run in this cluster: fairway hold -n shop --revision 1-25-2 --because REASON',
     ],
   );
 });

@@ -175,7 +175,7 @@ function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResult): rea
 export function remedyOf({ reason, namespace, from, to }: Pending, { kind, remedy }: Unmoved): string {
   if (kind !== 'failed' || reason !== 'upgrade') return remedy;
   const hold = `fairway hold -n ${namespace} --revision ${validRevisionName(from)} --because REASON`;
-  return `${remedy}. New pods may still get ${to}; to prevent that, run: ${hold}`;
+  return `${remedy}. New pods may still get ${to}; to prevent that, run in this cluster: ${hold}`;
 }
 
 type Unmoved = Extract<MoveResult, { readonly remedy: string }>;

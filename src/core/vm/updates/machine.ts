@@ -69,7 +69,7 @@ export function rollbackTest(target: string, { fleet, isHeld }: Direction): (mac
     // Its tag must not lead to the bad revision when the pin is removed.
     if (updateOf(machine) === 'pinned' && isLowerVersion(target, revisionOf(machine), fleet)) return true;
     const step = known.get(revision) ?? {
-      // A hold must also work for machines without this previous revision, such as those from a launch template.
+      // A hold must also work for machines whose previous revision is not the target, such as those from a launch template.
       isDown: (isHeld === true ? isOlder : isLowerVersion)(target, revision, fleet),
       isUp: isLowerVersion(revision, target, fleet),
     };
