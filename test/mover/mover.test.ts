@@ -170,7 +170,17 @@ async function watchReplicas(t: TestContext): Promise<ReadonlySet<string>> {
   return missing;
 }
 
-test('a failed move stops its workload until the Mesh is resumed, and one command brings the team back', async (t) => {
+/** The revision that the next pod of a Deployment would get. */
+function nextRevisionOf(app: string): string {
+  const pod = podsIn(namespace).find(({ metadata }) => metadata.labels['app'] === app) ?? assert.fail(app);
+  const { ownerReferences, labels } = pod.metadata;
+  const metadata = { name: 'next', namespace, ownerReferences, labels: { ...labels, 'istio.io/rev': older } };
+  const next = { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [{ name: 'app', image: 'none' }] } };
+  const label = 'jsonpath={.metadata.labels.istio\\.io/rev}';
+  return kubectl(['create', '--dry-run=server', '-o', label, '-f', '-'], JSON.stringify(next));
+}
+
+test('a failed move stops its workload and keeps its new pods back until the Mesh is resumed, and one command brings the team back', async (t) => {
   const annotate = (text: string) => kubectl(['-n', namespace, 'annotate', 'pod', '-l', 'app=single', text]);
   await withoutLoss(t, deployments, async () => {
     annotate('sidecar.istio.io/proxyImage=rig.test/proxyv2:missing');
@@ -181,10 +191,12 @@ test('a failed move stops its workload until the Mesh is resumed, and one comman
     assert.match(stdout, /mover\/Deployment\/single.*(?:ErrImagePull|ImagePullBackOff)/s);
     t.diagnostic(stdout + kubectl(['get', 'mesh']));
     assert.match(kubectl(['-n', namespace, 'describe', 'deployment', 'single']), /Warning +ProxyMoveFailed/);
+    assert.equal(nextRevisionOf('single'), older);
     annotate('sidecar.istio.io/proxyImage-');
     for (const paused of [true, false])
       kubectl(['patch', 'mesh', 'default', '--type=merge', '-p', JSON.stringify({ spec: { paused } })]);
     await untilMoved(t, newer);
+    assert.equal(nextRevisionOf('single'), newer);
     t.diagnostic(
       await succeed('hold', '-n', namespace, '--revision', older, '--for', '1d', '--because', 'slow answers'),
     );

@@ -7,7 +7,7 @@ export function measureCaches(metrics: Metrics, followings: ReadonlyMap<string, 
     metrics.owners.set(size());
     for (const each of [metrics.cacheMissed, metrics.cacheSynced, metrics.cacheSilence]) each.reset();
     for (const [resource, following] of followings) {
-      // Many clusters have no Gateway API.
+      // Many clusters have no Gateway API, or no mover.
       if (following.absent() && !following.synced()) continue;
       metrics.cacheMissed.inc({ resource }, following.missed());
       metrics.cacheSynced.set({ resource }, following.synced() ? 1 : 0);

@@ -13,6 +13,7 @@ import {
   type Served,
   selectingKeys,
 } from '../../core/admission/review/index.ts';
+import { meshResource } from '../../core/progress/index.ts';
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
 import { type Holds } from '../../core/rollout/hold/index.ts';
 import { maySelectByRevision, type WatchedType, watchedTypes } from '../../core/rollout/reach/index.ts';
@@ -21,6 +22,7 @@ import type { Cluster, Follower, Resource, Sink } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
 import { measureCaches } from './cache-metrics.ts';
 import { type FirstSeenStore, startFirstSeen } from './first-seen.ts';
+import { followFailedMoves } from './follow-failed-moves.ts';
 import { followGateways, gatewayResource } from './follow-gateways.ts';
 import { followHolds } from './follow-holds.ts';
 import { keyOf, watchKinds } from './follow-kinds.ts';
@@ -31,7 +33,8 @@ import type { Metrics } from './metrics.ts';
 import { ownerSink } from './owner-sink.ts';
 import { startStandalone } from './standalone.ts';
 
-export interface Caches extends Pick<ReviewContext, 'gatewaysIn' | 'revisionBehind' | 'failingProxies'> {
+export interface Caches
+  extends Pick<ReviewContext, 'gatewaysIn' | 'revisionBehind' | 'failingProxies' | 'failedMovesIn'> {
   readonly rejections?: Rejections;
   readonly provenKinds?: ProvenKinds;
   /**
@@ -95,7 +98,7 @@ export function startCaches(options: Options): Caches {
   const mesh = followConfigurations(follow, meshChanged);
   const services = followServices(follow, meshChanged);
   const holds = followHolds(follow, changed, options.nowMs);
-  // Without Events, pods, Gateways and the kinds of fairway.yml: the server may lack the rights to read them, and must become ready all the same.
+  // Without Events, pods, Gateways, the Mesh and the kinds of fairway.yml: the server may lack the rights to read them, and must become ready all the same.
   const required = [...followings.values()];
   const synced = (): boolean => required.every((following) => following.synced());
   const kinds = watchKinds(options, { followings, index, follow: followOwners });
@@ -141,7 +144,7 @@ export function startCaches(options: Options): Caches {
 }
 
 /** The server is not ready until these lists have arrived or failed, because a new label could harm a pod without them. */
-const awaitedWatches = [keyOf(gatewayResource), ...podWatches];
+const awaitedWatches = [keyOf(gatewayResource), keyOf(meshResource), ...podWatches];
 
 /** Whether the first list has neither arrived nor failed. */
 function isPending(follower: Follower | undefined): boolean {
@@ -171,7 +174,7 @@ function followHarms(follow: Follow, nowMs: () => number) {
     put: (event) => rejections.failed(event, nowMs()),
     remove: () => {},
   });
-  return { rejections, gatewaysIn: followGateways(follow) };
+  return { rejections, gatewaysIn: followGateways(follow), failedMovesIn: followFailedMoves(follow) };
 }
 
 /** The caches of a server without a cluster. */

@@ -79,6 +79,7 @@ function contextOf({ rules, caches, version }: Options): ReviewContext {
     injects: caches.injects,
     rejections: caches.rejections,
     failingProxies: caches.failingProxies,
+    failedMovesIn: caches.failedMovesIn,
     lastRevision: (controller) => caches.provenKinds?.revisionOf(controller),
     provenKinds: caches.provenKinds,
     gatewaysIn: caches.gatewaysIn,

@@ -234,7 +234,7 @@ test('the server is ready when all caches are complete, and not while it drains;
   await assert.rejects(post('/krispr', review(labelled('b-2'))));
 });
 
-for (const resource of ['gateways', 'pods'])
+for (const resource of ['gateways', 'pods', 'meshes/default'])
   test(`the server waits for the ${resource}, but not for a list that it cannot get`, async () => {
     const { server, cluster } = await start();
     const ready = async () => (await fetch(`http://127.0.0.1:${server.metricsPort}/readyz`)).status;

@@ -8,7 +8,15 @@ export {
   uncountedProblems,
 } from './cluster-state.ts';
 export { initContainerWarnings, lostNamespaceWarnings } from './label-remedy.ts';
-export { type MeshStatus, meshDefinition, meshPath, meshResource, newMesh } from './mesh-definition.ts';
+export {
+  isResumed,
+  type Mesh,
+  type MeshStatus,
+  meshDefinition,
+  meshPath,
+  meshResource,
+  newMesh,
+} from './mesh-definition.ts';
 export { type MeshStatusInput, meshStatus } from './mesh-status.ts';
 export {
   failureCounter,

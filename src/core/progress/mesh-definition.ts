@@ -4,8 +4,8 @@ import type { Wave } from '../rollout/fleet/index.ts';
 import type { MoverState, Stop, StuckGroup } from './mover-state.ts';
 import { progressSchema } from './schema.ts';
 
-export const meshResource = { group: 'upgrades.fairway.dev', plural: 'meshes', name: 'default' } as const;
 const version = 'v1alpha1';
+export const meshResource = { group: 'upgrades.fairway.dev', version, plural: 'meshes', name: 'default' } as const;
 /** A cluster has one Mesh. */
 export const meshPath = `/apis/${meshResource.group}/${version}/${meshResource.plural}/${meshResource.name}`;
 
@@ -72,6 +72,7 @@ const stop = z.object({
   namespace: text,
   kind: text,
   name: text,
+  from: text.optional(),
   to: text,
   because: z.enum(['move-failed', 'move-refused']),
   message: text,
@@ -118,6 +119,17 @@ const status = z.object({
 });
 
 export type MeshStatus = Readonly<z.infer<typeof status>>;
+
+export interface Mesh {
+  readonly metadata: { readonly generation: number; readonly uid?: string };
+  readonly spec?: { readonly paused?: boolean };
+  readonly status?: Partial<MeshStatus>;
+}
+
+/** Whether the Mesh was resumed after the generation that the mover has seen. Earlier failures then no longer count. */
+export function isResumed(mesh: Mesh, seenGeneration = mesh.status?.observedGeneration): boolean {
+  return mesh.spec?.paused !== true && mesh.metadata.generation !== seenGeneration;
+}
 
 const paused = z.boolean().default(false).describe('While it is true, the mover begins no move.');
 const hasValidCounts = 'self.revisions.all(r, self.revisions[r].moved <= self.revisions[r].pods)';

@@ -30,6 +30,8 @@ export interface Stop {
   readonly namespace: string;
   readonly kind: string;
   readonly name: string;
+  /** The revision that Krispr gives new pods after a failure. */
+  readonly from?: string | undefined;
   readonly to: string;
   readonly because: 'move-failed' | 'move-refused';
   readonly message: string;

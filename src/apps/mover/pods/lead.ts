@@ -1,6 +1,12 @@
 // The work of the leader: passes that begin moves, and the status of the Mesh.
 
-import type { MachineState, MoverState, Progress } from '../../../core/progress/index.ts';
+import {
+  isResumed,
+  type MachineState,
+  type Mesh,
+  type MoverState,
+  type Progress,
+} from '../../../core/progress/index.ts';
 import {
   endMove,
   firstSchedule,
@@ -18,7 +24,7 @@ import {
 } from '../../../core/progress/moves/index.ts';
 import { withoutUndefined } from '../../../core/std/json.ts';
 import { fenced } from '../leadership.ts';
-import { isMeshPaused, type Mesh, readOrCreateMesh, writeStatus } from './mesh.ts';
+import { isMeshPaused, readOrCreateMesh, writeStatus } from './mesh.ts';
 import { PodMover, type PodMoverContext } from './pod-mover.ts';
 import { logFields, type ReportContext, reportMove } from './report.ts';
 
@@ -79,9 +85,8 @@ class Leader {
     const rules = { ...readRules(), isPaused: isMeshPaused(mesh) };
     const pending = await readPending(rules);
     const before = this.#state?.schedule ?? firstSchedule(mesh.status?.mover, nowMs());
-    const seen = this.#state?.mesh.metadata.generation ?? mesh.status?.observedGeneration;
-    const isResumed = !rules.isPaused && mesh.metadata.generation !== seen;
-    const [schedule, moves] = nextMoves(rules, isResumed ? forgetFailures(before) : before, pending, nowMs());
+    const current = isResumed(mesh, this.#state?.mesh.metadata.generation) ? forgetFailures(before) : before;
+    const [schedule, moves] = nextMoves(rules, current, pending, nowMs());
     this.#state = { mesh, schedule, passedMs: nowMs() };
     for (const move of recalledMoves(schedule, pending))
       this.#running.get(move)?.abort('a hold or a rollback has stopped it');

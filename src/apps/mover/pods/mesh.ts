@@ -1,6 +1,6 @@
 // Reads and writes the cluster's Mesh.
 import {
-  type MeshStatus,
+  type Mesh,
   type MeshStatusInput,
   meshPath,
   meshResource,
@@ -10,12 +10,6 @@ import {
 import { UsageError } from '../../../core/std/errors.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
 import { sendTo } from '../pod-client.ts';
-
-export interface Mesh {
-  readonly metadata: { readonly generation: number };
-  readonly spec?: { readonly paused?: boolean };
-  readonly status?: Partial<MeshStatus>;
-}
 
 export function readMesh(cluster: Cluster): Promise<Mesh | undefined> {
   return sendTo<Mesh>(cluster, { method: 'GET', path: meshPath });

@@ -293,7 +293,7 @@ function duration(text: string, flag: string): number {
   return ms;
 }
 
-/** Many clusters have no Gateway API, and a quiet watch of Events expires because it gets no bookmarks. */
+/** Many clusters have no Gateway API or no mover, and a quiet watch of Events expires because it gets no bookmarks. */
 function isUsual({ resource, status }: Readonly<Record<string, unknown>>): boolean {
-  return (resource === 'gateways' && status === 404) || (resource === 'events' && status === 410);
+  return status === 404 ? resource === 'gateways' || resource === 'meshes' : resource === 'events' && status === 410;
 }

@@ -39,6 +39,7 @@ function roles(options: InstallOptions): readonly Role[] {
     { purpose: 'events', rules: eventRules },
     { purpose: 'pods', rules: rulesByGroup([{ group: '', resource: 'pods' }]) },
     { purpose: 'gateways', rules: rulesByGroup([{ group: 'gateway.networking.k8s.io', resource: 'gateways' }]) },
+    { purpose: 'mesh', rules: rulesByGroup([{ group: 'upgrades.fairway.dev', resource: 'meshes' }]) },
     ...(inject.length > 0 ? [nodesRole, proxyConfigsRole, injectorRole(inject.map(({ name }) => name))] : []),
     configRole(namespace),
     { namespace, purpose: 'sights', rules: firstSeenRules },

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assigned } from '../../rollout/spec/testing/assigned.ts';
+import type { FailedMove } from './harm.ts';
 import { type ReviewContext, reviewKrispr } from './krispr.ts';
 
 const rules: ReviewContext['rules'] = {
@@ -54,6 +55,14 @@ const failing = (last?: string): Partial<ReviewContext> => ({
   lastRevision: () => last,
   served: { revisions: new Set(['1-25-2', '1-25-3', '1-26-0', '1-27-0']), tags: new Set() },
 });
+const deployment = { group: 'apps', kind: 'Deployment', name: 'web', uid: 'd' };
+const failedMove = (changes: Partial<FailedMove> = {}, last = '1-25-2'): Partial<ReviewContext> => ({
+  ...failing(last),
+  failingProxies: undefined,
+  ownersOf: () => ({ chain: [{ ...deployment, namespace: 'shop', createdMs: 0 }], end: { kind: 'top' } }),
+  failedMovesIn: (namespace) =>
+    namespace === 'shop' ? [{ ...deployment, from: '1-25-2', to: '1-26-0', ...changes }] : [],
+});
 const hold = { namespace: 'shop', revision: '1-26-0', untilMs: 1, because: '' };
 const gateways = (...labels: readonly (string | undefined)[]) => ({
   gatewaysIn: (namespace: string) => labels.map((label) => ({ namespace, name: 'web', label, listeners: ['igw 80'] })),
@@ -68,6 +77,14 @@ const rows: readonly (readonly [name: string, changes: Partial<ReviewContext>, v
       failing('1-25-3'),
       'label proxy-failing 1-25-3',
     ],
+    ['a move has failed', failedMove(), 'leave proxy-failing'],
+    ['a move has failed, and the newest pod had the new revision', failedMove({}, '1-26-0'), 'leave proxy-failing'],
+    ['a move from another revision has failed', failedMove({ from: '1-25-3' }), 'label proxy-failing 1-25-3'],
+    ['a move to another revision has failed', failedMove({ to: '1-25-3' }), 'label forced 1-26-0'],
+    ['the move of another workload has failed', failedMove({ name: 'api' }), 'label forced 1-26-0'],
+    ['a move of another kind has failed', failedMove({ kind: 'StatefulSet' }), 'label forced 1-26-0'],
+    ['a rollback has failed', failedMove({ from: '1-27-0' }), 'label forced 1-26-0'],
+    ['a move has failed, and its old revision is gone', failedMove({ from: '1-24-0' }), 'label forced 1-26-0'],
     ['a proxy fails, but has started in another pod', failing('1-26-0'), 'label forced 1-26-0'],
     ['a proxy fails, and no pod has started', failing(), 'label forced 1-26-0'],
     ['a proxy fails, and the last revision is gone', failing('1-24-0'), 'label forced 1-26-0'],

@@ -12,6 +12,7 @@ import {
   startsRejecting,
   versionOfRevision,
 } from '../../workload/index.ts';
+import type { OwnerFacts } from './deploy-age.ts';
 import type { FailingProxies } from './failing-proxies.ts';
 import type { OwnerReference } from './owner.ts';
 import type { Origin, Rejections } from './rejections.ts';
@@ -24,14 +25,30 @@ export interface HarmContext {
   readonly failingProxies?: Pick<FailingProxies, 'has'> | undefined;
   /** The revision of the controller's newest pod that has started. */
   readonly lastRevision?: ((controller: Controller) => string | undefined) | undefined;
+  readonly failedMovesIn?: ((namespace: string) => readonly FailedMove[]) | undefined;
   readonly gatewaysIn?: ((namespace: string) => readonly ManualGateway[]) | undefined;
   /** The revision for which a label stands. */
   readonly revisionBehind?: ((label: string) => string) | undefined;
 }
 
+/** A workload that the mover has stopped, because one of its pods has failed with the revision `to`. */
+export interface FailedMove {
+  readonly kind: string;
+  readonly name: string;
+  readonly from?: string | undefined;
+  readonly to: string;
+}
+
 type Controller = OwnerReference & Origin;
 
-export function harmTest(pod: Subject, controller: Controller | undefined, context: HarmContext, nowMs: number) {
+interface OwnedPod<C = Controller> {
+  readonly pod: Subject;
+  readonly controller: C;
+  readonly owners: () => OwnerFacts;
+}
+
+export function harmTest(owned: OwnedPod<Controller | undefined>, context: HarmContext, nowMs: number) {
+  const { pod, controller } = owned;
   return (revision: string): Harm | undefined => {
     if (controller !== undefined && context.rejections?.has(controller, revision, nowMs) === true) {
       const events = `the Events of ${controller.kind}/${controller.name}`;
@@ -41,7 +58,7 @@ export function harmTest(pod: Subject, controller: Controller | undefined, conte
     return (
       (writesEvents ? undefined : annotationHarm(pod, revision, context)) ??
       gatewayHarm(pod, revision, context) ??
-      (controller && proxyHarm({ pod, controller }, revision, context, nowMs))
+      (controller && proxyHarm({ ...owned, controller }, revision, context, nowMs))
     );
   };
 }
@@ -50,15 +67,12 @@ export function harmTest(pod: Subject, controller: Controller | undefined, conte
  * If the new proxy fails, the pod gets the revision of the running pods. The template's revision may be much older, and its image may be gone.
  * This does not apply in a rollback, because the failure may be brief.
  */
-function proxyHarm(
-  { pod, controller }: { readonly pod: Subject; readonly controller: Controller },
-  to: string,
-  context: HarmContext,
-  nowMs: number,
-): Harm | undefined {
+function proxyHarm(owned: OwnedPod, to: string, context: HarmContext, nowMs: number): Harm | undefined {
+  const { pod, controller } = owned;
   const { rules, failingProxies, namespaceLabels, revisionBehind = (name) => name } = context;
   const fails = (revision: string): boolean => failingProxies?.has(controller, revision, nowMs) === true;
-  const last = fails(revisionBehind(to)) ? context.lastRevision?.(controller) : undefined;
+  const left = revisionBeforeFailedMove(owned, revisionBehind(to), context);
+  const last = left ?? (fails(revisionBehind(to)) ? context.lastRevision?.(controller) : undefined);
   if (last === undefined || fails(last) || gatewayHarm(pod, last, context) !== undefined) return undefined;
   // The injector of the last revision may be down.
   if (context.rejections?.hasRejectedFallback(controller, nowMs) === true) return undefined;
@@ -67,8 +81,19 @@ function proxyHarm(
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey]));
   // Krispr has not chosen the revision of these pods.
   if (label === to || requestedByNamespace(namespaceLabels(namespace) ?? {}) !== undefined) return undefined;
-  const why = `the proxy of ${to} fails to start in another pod`;
+  const why =
+    left === undefined
+      ? `the proxy of ${to} fails to start in another pod`
+      : `the move of another pod to ${to} has failed; \`fairway status\` shows why`;
   return { because: 'proxy-failing', why, harmsOwnLabel: label !== last, instead: last };
+}
+
+function revisionBeforeFailedMove(owned: OwnedPod, to: string, { failedMovesIn }: HarmContext): string | undefined {
+  const failed = failedMovesIn?.(owned.controller.namespace).filter((each) => each.to === to) ?? [];
+  if (failed.length === 0) return undefined;
+  const { chain, end } = owned.owners();
+  const owners = [...chain, ...(end.kind === 'top' ? [] : [end.reference])];
+  return failed.find(({ kind, name }) => owners.some((each) => each.kind === kind && each.name === name))?.from;
 }
 
 /** A guess, because a mesh that does not merge metrics accepts every port. So it is only for pods whose rejection no Event may show. */

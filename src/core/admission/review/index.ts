@@ -4,6 +4,7 @@ export { isServed } from './decide.ts';
 export { lastDeploy } from './deploy-age.ts';
 export { type Answer, readReview, writeReview } from './envelope.ts';
 export { FailingProxies, type ProxyFailure, proxyFailure, startingPods } from './failing-proxies.ts';
+export type { FailedMove } from './harm.ts';
 export { type Outcome, type ReviewContext, reviewKrispr } from './krispr.ts';
 export { type OwnerRecord, type OwnerReference, ownerRecord } from './owner.ts';
 export { type OwnerIndex, type OwnerKind, ownerIndex } from './owner-index.ts';

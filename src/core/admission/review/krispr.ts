@@ -90,7 +90,7 @@ function reviewPod(request: PodRequest, context: ReviewContext, nowMs: number): 
       owners,
       breaksWith: breakTest(subject, label, rules),
       isInjected: (to) => injects(namespace, to === undefined ? labels : { ...labels, [revisionKey]: to }),
-      harmOf: harmTest(subject, origin, context, nowMs),
+      harmOf: harmTest({ pod: subject, controller: origin, owners }, context, nowMs),
     },
     { rules, served, holds, selectors, nowMs },
   );

@@ -188,7 +188,7 @@ test('a hold is tried again every five minutes, and an upgrade less often', () =
   assert.deepEqual([cluster.pass(299_000), cluster.pass()], [[], ['held/web/0']]);
 });
 
-test('the remedy of a failed upgrade names the hold that keeps new pods on the old revision', () => {
+test('a failed upgrade names the old revision for Krispr, and the hold that keeps all new pods on it', () => {
   const cluster = new Cluster({}, ['held/web/0', 'shop/web/0']);
   cluster.pass();
   cluster.end(failed);
@@ -199,6 +199,7 @@ test('the remedy of a failed upgrade names the hold that keeps new pods on the o
       'push it. New pods may still get 1-26-0; to prevent that, run in this cluster: fairway hold -n shop --revision 1-25-2 --because REASON',
     ],
   );
+  assert.equal(cluster.schedule.stops[1]?.from, '1-25-2');
 });
 
 test('three failed workloads stop their namespace, also for the next leader, until the Mesh is resumed', () => {

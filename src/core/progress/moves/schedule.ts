@@ -167,11 +167,12 @@ function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResult): rea
   if (result.kind === 'moved') return others;
   const { namespace, kind, name, to, pod } = move;
   const [message, remedy] = [shortened(`${pod.name}: ${result.because}`), shortened(remedyOf(move, result))];
-  const cause = withoutUndefined({ cause: result.cause });
-  return [...others, { namespace, kind, name, to, because: `move-${result.kind}`, message, remedy, ...cause }];
+  const from = result.kind === 'failed' ? validRevisionName(move.from) : undefined;
+  const more = withoutUndefined({ cause: result.cause, from });
+  return [...others, { namespace, kind, name, to, because: `move-${result.kind}`, message, remedy, ...more }];
 }
 
-/** A failure stops only the mover. Krispr still gives the revision to new pods, which may fail in the same way. */
+/** Krispr's webhook keeps new pods from the revision, but not if their template or namespace has its label. */
 export function remedyOf({ reason, namespace, from, to }: Pending, { kind, remedy }: Unmoved): string {
   if (kind !== 'failed' || reason !== 'upgrade') return remedy;
   const hold = `fairway hold -n ${namespace} --revision ${validRevisionName(from)} --because REASON`;

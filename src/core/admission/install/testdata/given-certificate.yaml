@@ -245,6 +245,38 @@ subjects:
     namespace: fairway-system
 ---
 apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: fairway-admission-mesh
+  labels:
+    app.kubernetes.io/name: fairway-admission
+    app.kubernetes.io/part-of: fairway
+rules:
+  - apiGroups:
+      - upgrades.fairway.dev
+    resources:
+      - meshes
+    verbs:
+      - list
+      - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: fairway-admission-mesh
+  labels:
+    app.kubernetes.io/name: fairway-admission
+    app.kubernetes.io/part-of: fairway
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: fairway-admission-mesh
+subjects:
+  - kind: ServiceAccount
+    name: fairway-admission
+    namespace: fairway-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: fairway-admission-config
