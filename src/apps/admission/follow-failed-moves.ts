@@ -3,7 +3,7 @@ import type { FailedMove } from '../../core/admission/review/index.ts';
 import { isFailure, isResumed, type Mesh, meshResource } from '../../core/progress/index.ts';
 import type { Follow } from './follow-mesh.ts';
 
-/** Returns those of a namespace. The API server has validated the Mesh. */
+/** The function returns the failed moves of a namespace. The API server has validated the Mesh. */
 export function followFailedMoves(follow: Follow): (namespace: string) => readonly FailedMove[] {
   let byNamespace = new Map<string, readonly FailedMove[]>();
   let uid: string | undefined;

@@ -152,7 +152,10 @@ export async function sourceOf(
 ): Promise<Refusal & { readonly hint: string }> {
   const label = metadata.labels?.[revisionKey];
   if (label !== asked && label === injectedRevision(metadata))
-    return { because: 'Krispr labels them as rollouts.yml says', hint: 'edit rollouts.yml' };
+    return {
+      because: 'Krispr gives them that label',
+      hint: 'edit rollouts.yml, unless an Event of Krispr names another cause',
+    };
   if (label !== undefined && label === injectedRevision(metadata)) return workloadSource(label);
   const labels = await readNamespaceLabels(cluster, namespace);
   if (labels !== undefined && overridingLabel(labels) === undefined) return workloadSource(label);

@@ -30,7 +30,7 @@ export interface Stop {
   readonly namespace: string;
   readonly kind: string;
   readonly name: string;
-  /** The revision that Krispr gives new pods after a failure. */
+  /** The revision that the pod had before a failure. It can equal `to` if the move was interrupted. */
   readonly from?: string | undefined;
   readonly to: string;
   readonly because: 'move-failed' | 'move-refused';

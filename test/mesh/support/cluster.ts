@@ -57,7 +57,7 @@ export interface Pod {
     readonly labels: Readonly<Record<string, string>>;
     readonly annotations: Readonly<Record<string, string>>;
     readonly deletionTimestamp?: string;
-    readonly ownerReferences?: readonly object[];
+    readonly ownerReferences?: readonly { readonly kind: string; readonly name: string }[];
   };
   readonly spec: { readonly initContainers?: readonly Container[]; readonly containers: readonly Container[] };
   readonly status: {

@@ -31,14 +31,16 @@ export function isMeshPaused(mesh: Mesh | undefined): boolean {
   return mesh?.spec?.paused === true;
 }
 
-/** If the API server rejects the progress, the mover's state is still written, because the next leader needs it. */
+/** If the API server rejects the progress, the mover's state is still written, because the next leader and Krispr need it. */
 export async function writeStatus(cluster: Cluster, input: MeshStatusInput): Promise<void> {
   const request = { method: 'PATCH', path: `${meshPath}/status`, contentType: 'application/json-patch+json' } as const;
-  const write = (path: string, value: object) => sendTo(cluster, { ...request, body: [{ op: 'add', path, value }] });
+  const write = (values: object) =>
+    sendTo(cluster, { ...request, body: Object.entries(values).map(([path, value]) => ({ op: 'add', path, value })) });
   try {
-    await write('/status', meshStatus(input));
+    await write({ '/status': meshStatus(input) });
   } catch (error) {
-    if (input.previous !== undefined) await write('/status/mover', input.mover);
+    if (input.previous !== undefined)
+      await write({ '/status/mover': input.mover, '/status/observedGeneration': input.generation });
     throw error;
   }
 }

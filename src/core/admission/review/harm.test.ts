@@ -56,7 +56,7 @@ const failing = (last?: string): Partial<ReviewContext> => ({
   served: { revisions: new Set(['1-25-2', '1-25-3', '1-26-0', '1-27-0']), tags: new Set() },
 });
 const deployment = { group: 'apps', kind: 'Deployment', name: 'web', uid: 'd' };
-const failedMove = (changes: Partial<FailedMove> = {}, last = '1-25-2'): Partial<ReviewContext> => ({
+const failedMove = (changes: Partial<FailedMove> = {}, last = '1-26-0'): Partial<ReviewContext> => ({
   ...failing(last),
   failingProxies: undefined,
   ownersOf: () => ({ chain: [{ ...deployment, namespace: 'shop', createdMs: 0 }], end: { kind: 'top' } }),
@@ -78,7 +78,13 @@ const rows: readonly (readonly [name: string, changes: Partial<ReviewContext>, v
       'label proxy-failing 1-25-3',
     ],
     ['a move has failed', failedMove(), 'leave proxy-failing'],
-    ['a move has failed, and the newest pod had the new revision', failedMove({}, '1-26-0'), 'leave proxy-failing'],
+    ['a resumed move has failed', failedMove({ from: '1-26-0' }, '1-25-2'), 'leave proxy-failing'],
+    [
+      'the move of a pod that was far behind has failed',
+      failedMove({ from: '1-24-0' }, '1-25-2'),
+      'leave proxy-failing',
+    ],
+    ['a move has failed in a hold', { ...failedMove(), holds: new Map([['shop', hold]]) }, 'label held 1-26-0'],
     ['a move from another revision has failed', failedMove({ from: '1-25-3' }), 'label proxy-failing 1-25-3'],
     ['a move to another revision has failed', failedMove({ to: '1-25-3' }), 'label forced 1-26-0'],
     ['the move of another workload has failed', failedMove({ name: 'api' }), 'label forced 1-26-0'],

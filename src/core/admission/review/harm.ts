@@ -1,4 +1,5 @@
 // Finds out whether a new label would harm a pod: it would be rejected, its proxy would fail, or it would lose its routes.
+import type { Holds } from '../../rollout/hold/index.ts';
 import { type Subject, textOf } from '../../rollout/mutate/index.ts';
 import {
   defaultRevision,
@@ -20,6 +21,7 @@ import type { Harm, Rules } from './verdict.ts';
 
 export interface HarmContext {
   readonly rules: Rules;
+  readonly holds?: Holds;
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
   readonly rejections?: Pick<Rejections, 'has' | 'hasRejectedFallback'> | undefined;
   readonly failingProxies?: Pick<FailingProxies, 'has'> | undefined;
@@ -64,36 +66,40 @@ export function harmTest(owned: OwnedPod<Controller | undefined>, context: HarmC
 }
 
 /**
- * If the new proxy fails, the pod gets the revision of the running pods. The template's revision may be much older, and its image may be gone.
- * This does not apply in a rollback, because the failure may be brief.
+ * If the new proxy fails to start, or a move to it has failed, the pod gets the revision of the running pods. The template's revision may be much
+ * older, and its image may be gone. This does not apply in a rollback, because the failure may be brief.
  */
 function proxyHarm(owned: OwnedPod, to: string, context: HarmContext, nowMs: number): Harm | undefined {
   const { pod, controller } = owned;
   const { rules, failingProxies, namespaceLabels, revisionBehind = (name) => name } = context;
   const fails = (revision: string): boolean => failingProxies?.has(controller, revision, nowMs) === true;
-  const left = revisionBeforeFailedMove(owned, revisionBehind(to), context);
-  const last = left ?? (fails(revisionBehind(to)) ? context.lastRevision?.(controller) : undefined);
-  if (last === undefined || fails(last) || gatewayHarm(pod, last, context) !== undefined) return undefined;
+  const revision = revisionBehind(to);
+  const failedMove = findFailedMove(owned, revision, context);
+  if (failedMove === undefined && !fails(revision)) return undefined;
+  const works = (each: string): boolean =>
+    rules.isOlder?.(each, revision) === true && !fails(each) && gatewayHarm(pod, each, context) === undefined;
+  // The newest pod may be the one with the defect.
+  const last = [context.lastRevision?.(controller), failedMove?.from].find((each) => each !== undefined && works(each));
   // The injector of the last revision may be down.
-  if (context.rejections?.hasRejectedFallback(controller, nowMs) === true) return undefined;
-  if (rules.isOlder?.(last, revisionBehind(to)) !== true) return undefined;
-  const { namespace } = controller;
+  if (last === undefined || context.rejections?.hasRejectedFallback(controller, nowMs) === true) return undefined;
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey]));
   // Krispr has not chosen the revision of these pods.
-  if (label === to || requestedByNamespace(namespaceLabels(namespace) ?? {}) !== undefined) return undefined;
-  const why =
-    left === undefined
-      ? `the proxy of ${to} fails to start in another pod`
-      : `the move of another pod to ${to} has failed; \`fairway status\` shows why`;
+  if (label === to || requestedByNamespace(namespaceLabels(controller.namespace) ?? {}) !== undefined) return undefined;
+  const why = fails(revision)
+    ? `the proxy of ${to} fails to start in another pod`
+    : `the move of another pod to ${to} has failed; \`fairway status\` shows why`;
   return { because: 'proxy-failing', why, harmsOwnLabel: label !== last, instead: last };
 }
 
-function revisionBeforeFailedMove(owned: OwnedPod, to: string, { failedMovesIn }: HarmContext): string | undefined {
-  const failed = failedMovesIn?.(owned.controller.namespace).filter((each) => each.to === to) ?? [];
-  if (failed.length === 0) return undefined;
-  const { chain, end } = owned.owners();
-  const owners = [...chain, ...(end.kind === 'top' ? [] : [end.reference])];
-  return failed.find(({ kind, name }) => owners.some((each) => each.kind === kind && each.name === name))?.from;
+/** It does not count during a hold on that revision: the team has chosen it, and may not be allowed to resume the Mesh. */
+function findFailedMove({ controller, owners }: OwnedPod, to: string, context: HarmContext): FailedMove | undefined {
+  const { namespace } = controller;
+  const failed = context.failedMovesIn?.(namespace).filter((each) => each.to === to) ?? [];
+  const held = context.holds?.get(namespace)?.revision;
+  if (failed.length === 0 || (held !== undefined && (context.revisionBehind?.(held) ?? held) === to)) return undefined;
+  const { chain, end } = owners();
+  const all = [...chain, ...(end.kind === 'top' ? [] : [end.reference])];
+  return failed.find(({ kind, name }) => all.some((each) => each.kind === kind && each.name === name));
 }
 
 /** A guess, because a mesh that does not merge metrics accepts every port. So it is only for pods whose rejection no Event may show. */

@@ -1,6 +1,5 @@
 // Krispr's answer to an admission review, and the facts to log and count. Every review that can be answered is allowed.
 
-import { type Holds } from '../../rollout/hold/index.ts';
 import { outsideMesh, type PatchOperation, type Subject } from '../../rollout/mutate/index.ts';
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
 import { brokenAgentReason, limitName, revisionKey, textMap, versionOfRevision } from '../../workload/index.ts';
@@ -21,7 +20,6 @@ import type { Verdict } from './verdict.ts';
 /** What the server has read before the review. All lookups are in memory. */
 export interface ReviewContext extends GuardContext, HarmContext {
   readonly served: Served | undefined;
-  readonly holds?: Holds;
   readonly selectors?: Selectors | undefined;
   readonly rejections?: Pick<Rejections, 'has' | 'hasRejectedFallback' | 'hasKeptKind' | 'hasGuarded'> | undefined;
   readonly provenKinds?: Pick<ProvenKinds, 'of'> | undefined;
