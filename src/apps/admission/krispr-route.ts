@@ -80,7 +80,7 @@ function contextOf({ rules, caches, version }: Options): ReviewContext {
     rejections: caches.rejections,
     failingProxies: caches.failingProxies,
     failedMovesIn: caches.failedMovesIn,
-    lastRevision: (controller) => caches.provenKinds?.revisionOf(controller),
+    lastRevisions: (controller) => caches.provenKinds?.revisionsOf(controller),
     provenKinds: caches.provenKinds,
     gatewaysIn: caches.gatewaysIn,
     revisionBehind: caches.revisionBehind,

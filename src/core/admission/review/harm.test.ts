@@ -50,14 +50,14 @@ const unserved = (...others: readonly string[]): Partial<ReviewContext> => ({
   served: { revisions: new Set(['1-26-0', ...others]), tags: new Set() },
   injects: (_, labels) => labels['istio.io/rev'] !== '1-25-2',
 });
-const failing = (last?: string): Partial<ReviewContext> => ({
+const failing = (last?: string, started = last): Partial<ReviewContext> => ({
   failingProxies: rejections,
-  lastRevision: () => last,
+  lastRevisions: () => ({ running: last, started }),
   served: { revisions: new Set(['1-25-2', '1-25-3', '1-26-0', '1-27-0']), tags: new Set() },
 });
 const deployment = { group: 'apps', kind: 'Deployment', name: 'web', uid: 'd' };
 const failedMove = (changes: Partial<FailedMove> = {}, last = '1-26-0'): Partial<ReviewContext> => ({
-  ...failing(last),
+  ...failing(last, '1-25-2'),
   failingProxies: undefined,
   ownersOf: () => ({ chain: [{ ...deployment, namespace: 'shop', createdMs: 0 }], end: { kind: 'top' } }),
   failedMovesIn: (namespace) =>
@@ -91,6 +91,8 @@ const rows: readonly (readonly [name: string, changes: Partial<ReviewContext>, v
     ['a move of another kind has failed', failedMove({ kind: 'StatefulSet' }), 'label forced 1-26-0'],
     ['a rollback has failed', failedMove({ from: '1-27-0' }), 'label forced 1-26-0'],
     ['a move has failed, and its old revision is gone', failedMove({ from: '1-24-0' }), 'label forced 1-26-0'],
+    ['a proxy fails, although a pod has moved to it in place', failing('1-26-0', '1-25-2'), 'leave proxy-failing'],
+    ['a move has failed, but all pods have arrived since', failedMove({ from: undefined }), 'label forced 1-26-0'],
     ['a proxy fails, but has started in another pod', failing('1-26-0'), 'label forced 1-26-0'],
     ['a proxy fails, and no pod has started', failing(), 'label forced 1-26-0'],
     ['a proxy fails, and the last revision is gone', failing('1-24-0'), 'label forced 1-26-0'],

@@ -16,6 +16,7 @@ import {
 import type { OwnerFacts } from './deploy-age.ts';
 import type { FailingProxies } from './failing-proxies.ts';
 import type { OwnerReference } from './owner.ts';
+import type { LastRevisions } from './proven-kinds.ts';
 import type { Origin, Rejections } from './rejections.ts';
 import type { Harm, Rules } from './verdict.ts';
 
@@ -25,8 +26,7 @@ export interface HarmContext {
   readonly namespaceLabels: (namespace: string) => Labels | undefined;
   readonly rejections?: Pick<Rejections, 'has' | 'hasRejectedFallback'> | undefined;
   readonly failingProxies?: Pick<FailingProxies, 'has'> | undefined;
-  /** The revision of the controller's newest pod that has started. */
-  readonly lastRevision?: ((controller: Controller) => string | undefined) | undefined;
+  readonly lastRevisions?: ((controller: Controller) => LastRevisions | undefined) | undefined;
   readonly failedMovesIn?: ((namespace: string) => readonly FailedMove[]) | undefined;
   readonly gatewaysIn?: ((namespace: string) => readonly ManualGateway[]) | undefined;
   /** The revision for which a label stands. */
@@ -78,8 +78,10 @@ function proxyHarm(owned: OwnedPod, to: string, context: HarmContext, nowMs: num
   if (failedMove === undefined && !fails(revision)) return undefined;
   const works = (each: string): boolean =>
     rules.isOlder?.(each, revision) === true && !fails(each) && gatewayHarm(pod, each, context) === undefined;
-  // The newest pod may be the one with the defect.
-  const last = [context.lastRevision?.(controller), failedMove?.from].find((each) => each !== undefined && works(each));
+  const { running, started } = context.lastRevisions?.(controller) ?? {};
+  const last = [running, failedMove?.from, fails(revision) ? started : undefined].find(
+    (each) => each !== undefined && works(each),
+  );
   // The injector of the last revision may be down.
   if (last === undefined || context.rejections?.hasRejectedFallback(controller, nowMs) === true) return undefined;
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey]));

@@ -85,7 +85,9 @@ test('the last revision follows a finished move in place and its failure, also i
     { annotations, uid: 'a' },
   ].map((metadata) => {
     kinds.put(podOf(db, 'containers', metadata));
-    return kinds.revisionOf({ ...db, templateHash: '' });
+    const { running, started } = kinds.revisionsOf({ ...db, templateHash: '' });
+    assert.equal(started, '1-25-2');
+    return running;
   });
   assert.deepEqual(revisions, ['1-25-2', '1-25-2', '1-26-0', '1-26-0', '1-25-2']);
 });

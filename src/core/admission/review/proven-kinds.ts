@@ -35,9 +35,12 @@ export interface ProvenKind {
   readonly isOutdated: boolean;
 }
 
+export type LastRevisions = Readonly<Partial<Record<'running' | 'started', string | undefined>>>;
+
 interface Proof extends Origin, Omit<ProvenKind, 'isOutdated'> {
   readonly createdMs: number;
   readonly revision: string | undefined;
+  readonly started: string | undefined;
   /** The uid of the pod that has this revision. */
   readonly podUid: string;
   /** It has changed its proxy in place. */
@@ -94,9 +97,13 @@ export class ProvenKinds {
     };
   }
 
-  /** The revision of the controller's newest working pod. If a pod has moved in place since, its revision counts instead. */
-  revisionOf(controller: OwnerReference & Origin): string | undefined {
-    return this.#find(controller).proof?.revision;
+  /**
+   * `running` is the revision of the controller's newest working pod, or of a pod that has moved in place since.
+   * `started` is the one that the newest pod has started with. A move does not run Istio's init container, so it does not prove a start.
+   */
+  revisionsOf(controller: OwnerReference & Origin): LastRevisions {
+    const { proof } = this.#find(controller);
+    return { running: proof?.revision, started: proof?.started };
   }
 
   #find(controller: OwnerReference & Origin) {
@@ -142,6 +149,7 @@ function proofOf(pod: unknown): Proof | undefined {
   const annotations = textMap(metadata['annotations']);
   const isNative = hasNativeSidecar({ annotations });
   if (controller === undefined || !groups.includes(controller.group) || isNative === undefined) return undefined;
+  const started = validRevisionName(injectedRevision({ annotations }) ?? '');
   return {
     namespace: textAt(metadata, 'namespace') ?? '',
     uid: controller.uid,
@@ -150,7 +158,8 @@ function proofOf(pod: unknown): Proof | undefined {
     isNative,
     precededRules: !isNative && usesCniPlugin({ annotations }) === false,
     isGuarded: guardAnnotation in annotations,
-    chosenBy: nativeSidecarKey in annotations ? undefined : validRevisionName(injectedRevision({ annotations }) ?? ''),
+    chosenBy: nativeSidecarKey in annotations ? undefined : started,
+    started,
     revision: validRevisionName(revisionBeforeMove({ annotations }) ?? proxyRevision({ annotations }) ?? ''),
     podUid: textAt(metadata, 'uid') ?? '',
     isMoved: movedProxyKey in annotations,
