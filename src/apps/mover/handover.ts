@@ -2,6 +2,7 @@
 import {
   type HandoverFacts,
   type HandoverPolicy,
+  hasApplicationFailed,
   hasApplicationSucceeded,
   isOver,
   isProxyLeftOver,
@@ -59,7 +60,7 @@ export class Handover {
     const pod = await this.#pod.read();
     if (pod === undefined || isOver(pod)) return this.#wasMoving ? outcomeOfEnd(pod) : { kind: 'gone' };
     // The application of a Job ends its proxy with one request, which is lost during the restart.
-    if (this.#began.has('restart') && isProxyLeftOver(pod)) await quit(this.#pod);
+    if ((this.#began.has('restart') || recordOf(pod)?.restartedMs) && isProxyLeftOver(pod)) await quit(this.#pod);
     this.#changes.remember(pod);
     if (this.#claim.isLost(pod)) {
       gate.disown(this.#move.name);
@@ -87,7 +88,7 @@ export class Handover {
     this.#recordDelays(facts);
     const clock = { began: this.#began, policy: this.#policyFor(pod), nowMs: nowMs() };
     const step = nextStep(facts, clock);
-    this.#wasMoving ||= step.kind !== 'start-bridge';
+    this.#wasMoving ||= step.kind !== 'start-bridge' && !hasApplicationFailed(pod);
     onStep(step);
     if (step.kind === 'recover' && this.#began.has('restart')) this.#watch.fail(restartFailure(own));
     for (const mark of trialMarks(facts, step, clock)) this.#began.set(mark, clock.nowMs);
@@ -176,7 +177,7 @@ export class Handover {
     }
     await this.#claim.confirm(pod);
     this.#failed = { step, pod };
-    this.#wasMoving = true;
+    this.#wasMoving ||= !hasApplicationFailed(pod);
     if (step.kind === 'start-bridge') this.#began.delete('forbid-start');
     await this.#changes.act(step, pod);
     this.#failed = undefined;

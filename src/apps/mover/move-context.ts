@@ -1,5 +1,12 @@
 // What the move of one pod needs, and how it can end.
-import type { Destination, HandoverPolicy, Pod, Step } from '../../core/sidecar/handover/index.ts';
+import {
+  type Destination,
+  type HandoverPolicy,
+  hasApplicationFailed,
+  isDeleted,
+  type Pod,
+  type Step,
+} from '../../core/sidecar/handover/index.ts';
 import type { Access, PodName } from './pod-client.ts';
 import type { ProvenProxies } from './proven-proxies.ts';
 import type { RestartGate } from './restart-gate.ts';
@@ -38,7 +45,8 @@ export type Outcome =
 
 /** For a pod that has ended or was deleted. If it has failed, the new proxy may be the reason, so other pods must not follow. */
 export function outcomeOfEnd(pod: Pod | undefined): Outcome {
-  const hasFailed = pod?.status?.phase === 'Failed' && pod.metadata.deletionTimestamp === undefined;
+  const hasFailed =
+    pod !== undefined && !isDeleted(pod) && (pod.status?.phase === 'Failed' || hasApplicationFailed(pod));
   return hasFailed
     ? { kind: 'stopped', because: 'the pod has failed during its move', isFinal: true }
     : { kind: 'gone' };

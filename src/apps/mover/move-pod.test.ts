@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasUnfinishedCall, recordOf, type Step, stepKey } from '../../core/sidecar/handover/index.ts';
-import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import { hasUnfinishedCall, type Pod, recordOf, type Step, stepKey } from '../../core/sidecar/handover/index.ts';
+import { drainedAnnotations, injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { TransientError } from '../../core/std/errors.ts';
+import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
+import { Handover } from './handover.ts';
+import type { MoveContext } from './move-context.ts';
 import { movePod } from './move-pod.ts';
 import { ProvenProxies } from './proven-proxies.ts';
 import type { Faults } from './testing/faults.ts';
@@ -35,6 +38,41 @@ test('a pod that fails while it waits for its turn is not blamed on the move', a
   const context = pod.context();
   context.starts.begin = () => 'another bridge has started';
   assert.deepEqual(await movePod(context, pod.move, () => {}), { kind: 'gone' });
+});
+
+/** Shows the pod as that of a Job whose application has failed, and whose classic proxy still runs. */
+function withFailedApplication(pod: SimulatedPod, annotations: object = {}): MoveContext {
+  const context = pod.context();
+  const send: Cluster['send'] = async (request) => {
+    const answer = await context.cluster.send(request);
+    const { metadata, spec, status } = answer.body as Partial<Pod>;
+    if (spec === undefined) return answer;
+    const app = { name: 'app', state: { terminated: { exitCode: 1 } } };
+    const body = {
+      metadata: { ...metadata, annotations: { ...metadata?.annotations, ...annotations } },
+      spec: { ...spec, restartPolicy: 'Never' },
+      status: { ...status, containerStatuses: [app, ...(status?.initContainerStatuses ?? [])] },
+    };
+    return { ...answer, body };
+  };
+  return { ...context, cluster: { ...context.cluster, send } };
+}
+
+test('the proxy of an ended application is ended, also if an earlier call has restarted it', async () => {
+  const pod = new SimulatedPod();
+  const context = withFailedApplication(pod, drainedAnnotations(1));
+  const paths: string[] = [];
+  const podHttp: PodHttp = (request) => {
+    paths.push(request.path);
+    return context.podHttp(request);
+  };
+  await new Handover({ ...context, podHttp }, pod.move).advance(() => {});
+  assert.equal(paths[0], '/quitquitquit');
+});
+
+test('an application that had failed before its move is not blamed on it', async () => {
+  const pod = new SimulatedPod({ end: { atMs: 5000, phase: 'Failed' } });
+  assert.deepEqual(await movePod(withFailedApplication(pod), pod.move, () => {}), { kind: 'gone' });
 });
 
 test('neither is a moved pod that fails while it waits for its rollback', async () => {

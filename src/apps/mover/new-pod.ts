@@ -154,7 +154,7 @@ export async function sourceOf(
   if (label !== asked && label === injectedRevision(metadata))
     return {
       because: 'Krispr gives them that label',
-      hint: 'edit rollouts.yml, unless an Event of Krispr names another cause',
+      hint: "edit rollouts.yml. If it is right, see the workload's Events and run `fairway doctor`",
     };
   if (label !== undefined && label === injectedRevision(metadata)) return workloadSource(label);
   const labels = await readNamespaceLabels(cluster, namespace);

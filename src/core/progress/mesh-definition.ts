@@ -78,6 +78,7 @@ const stop = z.object({
   message: text,
   remedy: text,
   cause: z.enum(['namespace-label']).optional(),
+  keptUntil: time.optional(),
 } satisfies Shape<Stop>);
 
 const stuckGroup = z.object({ group: text, message: text, remedy: text } satisfies Shape<StuckGroup>);

@@ -5,6 +5,7 @@ import { hiddenDefault, lostPodWarnings, tieProblems, unservedWarnings } from '.
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { type ClusterState, effectiveHolds, inCluster, resolverOf } from './cluster-state.ts';
+import { failureRemedy } from './mover-state.ts';
 
 /** The warnings of `plan` about the revisions of rollouts.yml: objects that lose pods with them, and those that are not installed. */
 export function planWarnings(cluster: ClusterState): readonly Problem[] {
@@ -24,6 +25,7 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
     ...hiddenDefault(assignments, resolveTag('default', revisions), cluster.fleet),
     ...silentWarnings(cluster, labelled),
     ...silentTargets(cluster),
+    ...endedPods(cluster),
   ];
   return inCluster({ name }, problems);
 }
@@ -65,6 +67,20 @@ function silentTargets(cluster: ClusterState): readonly Problem[] {
     const hint = 'start it, or give these namespaces another revision';
     return { code: 'injector-silent', severity: 'warning', message, hint };
   });
+}
+
+/** A pod that has ended is not counted, so its failure would look like progress. */
+function endedPods({ mover }: ClusterState): readonly Problem[] {
+  const ended = (mover?.stops ?? []).filter(({ keptUntil }) => keptUntil !== undefined);
+  return Array.from(
+    Map.groupBy(ended, ({ to }) => to),
+    ([to, stops]) => ({
+      code: 'pod-failed-in-move',
+      severity: 'warning',
+      message: `pods of ${listNames(stops.map(workloadKey))} have failed during their move to ${to}`,
+      hint: `read their logs, because ${to} may be the cause; ${failureRemedy}`,
+    }),
+  );
 }
 
 /** The label of a namespace wins over its hold, and a hold wins over rollouts.yml. */

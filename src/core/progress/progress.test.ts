@@ -509,6 +509,13 @@ test('a workload that should leave a revision whose istiod is down gets a warnin
   assert.equal(alone?.hint, 'before you restart them, deploy them again');
 });
 
+test('a pod that has failed during its move gets a warning, because it is no longer counted', () => {
+  const stops = [{ ...failed('job'), keptUntil: formatRfc3339(dayMs) }, failed('web')];
+  const [warning, ...more] = planWarnings(clusterOf({ state: { stops } }));
+  assert.deepEqual([warning?.code, more], ['pod-failed-in-move', []]);
+  assert.doesNotMatch(warning?.message ?? '', /web/);
+});
+
 test('a namespace with proxies is reported if two patterns tie for it, because it is not counted', () => {
   const rollouts = parseRollouts('production: {a: 100}\n"sh.*": {a: 100}\n".*op": {a: 100}', { fleet: defaultFleet });
   assert.ok(rollouts.kind === 'valid');

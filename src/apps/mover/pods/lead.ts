@@ -84,13 +84,18 @@ class Leader {
     const mesh = await readOrCreateMesh(cluster);
     const rules = { ...readRules(), isPaused: isMeshPaused(mesh) };
     const pending = await readPending(rules);
-    const before = this.#state?.schedule ?? firstSchedule(mesh.status?.mover, nowMs());
-    const current = isResumed(mesh, this.#state?.mesh.metadata.generation) ? forgetFailures(before) : before;
-    const [schedule, moves] = nextMoves(rules, current, pending, nowMs());
+    const [schedule, moves] = nextMoves(rules, this.#scheduleFor(mesh), pending, nowMs());
     this.#state = { mesh, schedule, passedMs: nowMs() };
     for (const move of recalledMoves(schedule, pending))
       this.#running.get(move)?.abort('a hold or a rollback has stopped it');
     for (const move of moves) void this.#run(move, rules);
+  }
+
+  #scheduleFor(mesh: Mesh): Schedule {
+    const { schedule = firstSchedule(mesh.status?.mover, this.#context.nowMs()), mesh: seen } = this.#state ?? {};
+    const wasDeleted = seen !== undefined && seen.metadata.uid !== mesh.metadata.uid;
+    if (wasDeleted) return { ...forgetFailures(schedule), waves: [] };
+    return isResumed(mesh, seen?.metadata.generation) ? forgetFailures(schedule) : schedule;
   }
 
   async #run(move: Move, { fleet }: MoveRules): Promise<void> {
@@ -131,9 +136,9 @@ class Leader {
   async publish(): Promise<void> {
     if (this.#state === undefined || this.#measured === undefined) return;
     const { schedule, mesh, passedMs } = this.#state;
-    const { generation } = mesh.metadata;
+    const { generation, uid } = mesh.metadata;
     const { progress } = this.#measured;
-    const text = JSON.stringify([progress, this.#saved(schedule, 0), generation]);
+    const text = JSON.stringify([progress, this.#saved(schedule, 0), generation, uid]);
     if (text === this.#published.text && passedMs - this.#published.atMs < heartbeatMs) return;
     const pass = {
       progress,

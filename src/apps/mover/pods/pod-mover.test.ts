@@ -78,6 +78,17 @@ for (const [reason, expected] of [
     assert.equal((await move({ reason: 'interrupted', to: 'new' })).kind, expected);
   });
 
+for (const [reason, phase, expected] of [
+  ['upgrade', 'Failed', 'failed'],
+  ['upgrade', 'Succeeded', 'later'],
+  ['rollback', 'Failed', 'later'],
+] as const)
+  test(`a pod that gets the phase ${phase} during its ${reason}: ${expected}`, async () => {
+    const { move } = await stoppedUpgrade(reason, { end: { atMs: 60_000, phase } });
+    const result = await move({ reason: 'interrupted', to: 'new' });
+    assert.deepEqual([result.kind, 'hasEnded' in result], [expected, expected === 'failed']);
+  });
+
 test('a pod whose hold ends during its move returns like an upgrade', async () => {
   const { move } = await stoppedUpgrade('held', { isUnready: (nowMs) => nowMs > 20_000 });
   assert.equal((await move({ reason: 'interrupted', to: 'old' })).kind, 'failed');

@@ -1,7 +1,6 @@
 // Performs the moves of one leader, in place or by replacing pods.
-import { failureRemedy } from '../../../core/progress/index.ts';
 import { isUrgent, type Move, type MoveResult } from '../../../core/progress/moves/index.ts';
-import type { FleetMover, Way } from '../../../core/rollout/fleet/index.ts';
+import type { FleetMover } from '../../../core/rollout/fleet/index.ts';
 import {
   busyBecause,
   hasLostBridge,
@@ -23,6 +22,7 @@ import { replacePod } from '../replace-pod.ts';
 import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
 import { chooseWay, refused, type WayContext } from './choose-way.ts';
+import { failed, gone, resultOf } from './result.ts';
 
 export type PodMoverContext = WayContext & Pick<MoveContext, 'sleep'>;
 
@@ -35,8 +35,6 @@ interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'> {
 
 /** `fairway move` gets this time to start its bridge. Only a bridge shows how long ago the command began. */
 const bridgeStartMs = 10_000;
-
-const gone: MoveResult = { kind: 'later', because: 'it has ended' };
 
 export class PodMover {
   readonly #context: PodMoverContext;
@@ -125,14 +123,9 @@ export class PodMover {
     await mark(client, 'moving');
     const outcome = await this.#handOver(move, options);
     const after = await client.read();
-    // A Job can end during a move. That is not a failure of the revision.
-    if (after === undefined || isOver(after) || outcome.kind === 'gone') return gone;
-    if (outcome.kind === 'taken-over') return { kind: 'later', because: 'another call has taken over' };
-    await mark(client, outcome.kind === 'stays' || outcome.kind === 'stopped' ? 'bridged' : null);
-    if (outcome.kind === 'done') return { kind: 'moved', way: 'in-place' };
-    if (outcome.kind === 'stays') return { kind: 'moved', way: 'in-place', staysBecause: outcome.because };
-    if ('hasArrived' in outcome) return { kind: 'later', because: outcome.because, isSoon: true };
-    return failed('in-place', outcome.because);
+    if (after !== undefined && !isOver(after) && outcome.kind !== 'gone' && outcome.kind !== 'taken-over')
+      await mark(client, outcome.kind === 'stays' || outcome.kind === 'stopped' ? 'bridged' : null);
+    return resultOf(outcome, after, move);
   }
 
   async #handOver(move: PodMove, { connectionsMs, onDraining, signal }: MoveOptions): Promise<Outcome> {
@@ -175,10 +168,6 @@ function needsProxyNow(pod: Pod, error: unknown): boolean {
 
 async function mark(client: PodClient, value: 'moving' | 'bridged' | null): Promise<void> {
   await client.patch({ metadata: { annotations: { [moverKey]: value } } });
-}
-
-function failed(way: Way, because: string): MoveResult {
-  return { kind: 'failed', way, because, remedy: failureRemedy };
 }
 
 function withRevision(result: MoveResult, { destination: { revision: to } }: PodMove, wanted: string): MoveResult {

@@ -15,10 +15,9 @@ export {
   endMove,
   firstSchedule,
   forgetFailures,
-  type MoveResult,
   markDraining,
   nextMoves,
   passMs,
-  remedyOf,
   type Schedule,
 } from './schedule.ts';
+export { type MoveResult, remedyOf } from './stops.ts';

@@ -237,9 +237,28 @@ for (const [where, pods] of [
     cluster.end(failed);
     cluster.put(first, newer);
     assert.deepEqual([cluster.pass(dayMs), cluster.pass(dayMs), cluster.schedule.stops.length], [[], [], 3]);
+    assert.deepEqual(
+      cluster.schedule.stops.map(({ from }) => from),
+      [undefined, older, older],
+    );
     cluster.wanted = older;
     assert.deepEqual([cluster.pass(), cluster.schedule.stops], [[first], []]);
   });
+
+test('the failures of pods that have ended count for a day, also for the next leader', () => {
+  const cluster = new Cluster({}, []);
+  const begun = ['a/w/0', 'a/x/0', 'a/y/0', 'a/z/0'].map((pod) => {
+    cluster.put(pod, older);
+    const { length } = cluster.pass();
+    cluster.end({ ...failed, hasEnded: true });
+    cluster.index.remove(pod);
+    cluster.schedule = firstSchedule(moverState(cluster.schedule, cluster.nowMs), cluster.nowMs);
+    return length;
+  });
+  assert.deepEqual(begun, [1, 1, 1, 0]);
+  cluster.pass(dayMs);
+  assert.deepEqual(cluster.schedule.stops, []);
+});
 
 test('the failures of a rollback are forgotten even if a held pod still has to move', () => {
   const cluster = new Cluster({}, ['a/w/0', 'b/w/0', 'c/w/0'], newer);

@@ -6,37 +6,14 @@
 //      │  └────────(the Mesh is paused and resumed)────────┘       │
 //      └───────────────────────(back-off)──────────────────────────┘
 
-import { moveCostMs, type Wave, type Way } from '../../rollout/fleet/index.ts';
-import { escapeControls } from '../../std/escape-controls.ts';
-import { withoutUndefined } from '../../std/json.ts';
-import { validRevisionName } from '../../workload/index.ts';
+import { moveCostMs, type Wave } from '../../rollout/fleet/index.ts';
 import { isFailure, type MoverState, type Stop } from '../index.ts';
 import { againMs, lastTry, nextTry, type Try, triedKey } from './back-off.ts';
 import { beginTimes, wavesOf } from './due.ts';
-import { hasRoom, type Successes, slowStartTest, stopsOthersTest, withSuccess } from './limits.ts';
-import { isUrgent, type Move, type MoveRules, type Pending, reasons, stopKey } from './pending.ts';
+import { hasRoom, type Successes, slowStartTest, withSuccess } from './limits.ts';
+import { isUrgent, type Move, type MoveRules, type Pending, reasons } from './pending.ts';
+import { type MoveResult, remainingStops, stopsAfter } from './stops.ts';
 import { noTurns, type Turns, takeTurns, turnRanks } from './turns.ts';
-
-export type MoveResult =
-  /** `staysBecause`: why a bridge still serves the pod. `uncheckedBecause`: why the proxy of a new pod was not checked. */
-  | {
-      readonly kind: 'moved';
-      readonly way: Way;
-      /** Set if the mover first had to finish an earlier move: the revision of that move. */
-      readonly to?: string;
-      readonly staysBecause?: string;
-      readonly uncheckedBecause?: string;
-    }
-  /** `pauseMs`: no pod of the workload is tried for this time. */
-  | ({
-      readonly kind: 'failed' | 'refused';
-      readonly way: Way;
-      readonly to?: string;
-      readonly because: string;
-      readonly pauseMs?: number | undefined;
-    } & Pick<Stop, 'remedy' | 'cause'>)
-  /** Nothing is wrong with the pod. For example, it is starting or has gone. `isSoon`: the pod has to be watched, so it gets no back-off. */
-  | { readonly kind: 'later'; readonly because: string; readonly isSoon?: true };
 
 export interface Schedule {
   readonly waves: readonly Wave[];
@@ -68,7 +45,7 @@ export function nextMoves(
   nowMs: number,
 ): readonly [Schedule, readonly Move[]] {
   const costMs = moveCostMs(rules.fleet.mover);
-  const schedule = { ...withoutFinished(before, pending), waves: wavesOf(before.waves, pending, nowMs) };
+  const schedule = { ...withoutFinished(before, pending, nowMs), waves: wavesOf(before.waves, pending, nowMs) };
   const running = [...schedule.running];
   // An idle mover saves up only for one pass.
   let spentUntilMs = Math.max(schedule.spentUntilMs, nowMs - passMs - costMs);
@@ -83,10 +60,8 @@ export function nextMoves(
   return [{ ...schedule, running, spentUntilMs, turns: takeTurns(schedule.turns, begun) }, begun];
 }
 
-/** A refusal also ends when a pod of the workload is marked as moving. A try alone is not enough, because most are refused again. */
-function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Schedule {
+function withoutFinished(schedule: Schedule, pending: readonly Pending[], nowMs: number): Schedule {
   if (schedule.stops.length + schedule.tried.size === 0) return schedule;
-  const workloads = new Set(pending.map(stopKey));
   const tried = new Map(schedule.tried);
   const finished = new Set(tried.keys());
   for (const each of pending)
@@ -95,12 +70,7 @@ function withoutFinished(schedule: Schedule, pending: readonly Pending[]): Sched
       finished.delete(triedKey(uid, each, true));
     }
   for (const key of finished) tried.delete(key);
-  const begun = new Set(pending.filter(({ reason }) => reason === 'interrupted').map(stopKey));
-  const unread = new Set(pending.filter(({ isOwnerUnread }) => isOwnerUnread).map(({ namespace }) => namespace));
-  const stopsOthers = stopsOthersTest(schedule.stops, pending);
-  const isNeeded = (stop: Stop) => workloads.has(stopKey(stop)) || unread.has(stop.namespace) || stopsOthers(stop);
-  const stops = schedule.stops.filter((stop) => isNeeded(stop) && (isFailure(stop) || !begun.has(stopKey(stop))));
-  return { ...schedule, tried, stops };
+  return { ...schedule, tried, stops: remainingStops(schedule.stops, pending, nowMs) };
 }
 
 /** One pod of each group that may move now, in the order of risk. */
@@ -156,32 +126,9 @@ export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowM
     draining: new Set(schedule.draining.values().filter((uid) => uid !== move.pod.uid)),
     tried: new Map([...schedule.tried, ...keys.map((each) => [each, next] as const)]),
     successes: result.kind === 'moved' ? withSuccess(schedule.successes, move, nowMs) : schedule.successes,
-    stops: stopsAfter(schedule.stops, move, result),
+    stops: stopsAfter(schedule.stops, move, result, nowMs),
   };
 }
-
-function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResult): readonly Stop[] {
-  const before = stops.find((stop) => stopKey(stop) === stopKey(move));
-  if (result.kind === 'later' || (before !== undefined && isFailure(before))) return stops;
-  const others = stops.filter((stop) => stop !== before);
-  if (result.kind === 'moved') return others;
-  const { namespace, kind, name, to, pod } = move;
-  const [message, remedy] = [shortened(`${pod.name}: ${result.because}`), shortened(remedyOf(move, result))];
-  const from = result.kind === 'failed' ? validRevisionName(move.from) : undefined;
-  const more = withoutUndefined({ cause: result.cause, from });
-  return [...others, { namespace, kind, name, to, because: `move-${result.kind}`, message, remedy, ...more }];
-}
-
-/** Krispr's webhook keeps new pods from the revision, but not if their template or namespace has its label. */
-export function remedyOf({ reason, namespace, from, to }: Pending, { kind, remedy }: Unmoved): string {
-  if (kind !== 'failed' || reason !== 'upgrade') return remedy;
-  const hold = `fairway hold -n ${namespace} --revision ${validRevisionName(from)} --because REASON`;
-  return `${remedy}. New pods may still get ${to}; to prevent that, run in this cluster: ${hold}`;
-}
-
-type Unmoved = Extract<MoveResult, { readonly remedy: string }>;
-
-const shortened = (text: string): string => escapeControls(text).slice(0, 400);
 
 /** All workloads are tried again at once. */
 export function forgetFailures(schedule: Schedule): Schedule {

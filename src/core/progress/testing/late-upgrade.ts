@@ -37,7 +37,7 @@ export const lateUpgrade: MeshStatusInput = {
   mover: {
     seenAt: '2027-01-05T00:00:00Z',
     waves: [{ to: '1-26-0', since: '2027-01-01T00:00:00Z', namespaces: ['shop'] }],
-    stops: [{ ...stopOf('web'), from: '1-25-2' }],
+    stops: [{ ...stopOf('web'), from: '1-25-2', keptUntil: '2027-01-06T00:00:00Z' }],
   },
   isPaused: false,
   generation: 1,

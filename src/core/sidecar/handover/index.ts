@@ -35,7 +35,7 @@ export {
 } from './envoy-facts.ts';
 export { type HandoverFacts, type ProxyFacts, passingFailure, restartFailure } from './facts.ts';
 export { hasKubeletSeen, imageFacts } from './kubelet-lag.ts';
-export { hasApplicationSucceeded, isProxyLeftOver } from './left-over.ts';
+export { hasApplicationFailed, hasApplicationSucceeded, isDisrupted, isProxyLeftOver } from './left-over.ts';
 export { hasMemoryLimit, type MemoryUse, type PodMetrics, type Refusal, readProxySize } from './memory.ts';
 export {
   adoptedMetadata,

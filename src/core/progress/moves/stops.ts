@@ -1,0 +1,72 @@
+// Which workloads the results of moves stop, and for how long.
+import type { Way } from '../../rollout/fleet/index.ts';
+import { dayMs } from '../../std/duration.ts';
+import { escapeControls } from '../../std/escape-controls.ts';
+import { withoutUndefined } from '../../std/json.ts';
+import { formatRfc3339, parseRfc3339 } from '../../std/rfc3339.ts';
+import { validRevisionName } from '../../workload/index.ts';
+import { isFailure, type Stop } from '../index.ts';
+import { stopsOthersTest } from './limits.ts';
+import { type Move, type Pending, stopKey } from './pending.ts';
+
+export type MoveResult =
+  /** `staysBecause`: why a bridge still serves the pod. `uncheckedBecause`: why the proxy of a new pod was not checked. */
+  | {
+      readonly kind: 'moved';
+      readonly way: Way;
+      /** Set if the mover first had to finish an earlier move: the revision of that move. */
+      readonly to?: string;
+      readonly staysBecause?: string;
+      readonly uncheckedBecause?: string;
+    }
+  /** `pauseMs`: no pod of the workload is tried for this time. `hasEnded`: the pod got the phase Failed. */
+  | ({
+      readonly kind: 'failed' | 'refused';
+      readonly way: Way;
+      readonly to?: string;
+      readonly because: string;
+      readonly pauseMs?: number | undefined;
+      readonly hasEnded?: true;
+    } & Pick<Stop, 'remedy' | 'cause'>)
+  /** Nothing is wrong with the pod. For example, it is starting or has gone. `isSoon`: the pod has to be watched, so it gets no back-off. */
+  | { readonly kind: 'later'; readonly because: string; readonly isSoon?: true };
+
+/** A refusal also ends when a pod of the workload is marked as moving. A try alone is not enough, because most are refused again. */
+export function remainingStops(stops: readonly Stop[], pending: readonly Pending[], nowMs: number): readonly Stop[] {
+  const workloads = new Set(pending.map(stopKey));
+  const begun = new Set(pending.filter(({ reason }) => reason === 'interrupted').map(stopKey));
+  const unread = new Set(pending.filter(({ isOwnerUnread }) => isOwnerUnread).map(({ namespace }) => namespace));
+  const stopsOthers = stopsOthersTest(stops, pending);
+  return stops.flatMap((stop) => {
+    if (!isFailure(stop) && begun.has(stopKey(stop))) return [];
+    const isKept = nowMs < (parseRfc3339(stop.keptUntil ?? '') ?? 0);
+    if (isKept || workloads.has(stopKey(stop)) || unread.has(stop.namespace)) return stop;
+    // Its pods may have arrived, so Krispr must not take them back.
+    const { from: _, ...counted } = stop;
+    return stopsOthers(stop) ? counted : [];
+  });
+}
+
+export function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResult, nowMs: number): readonly Stop[] {
+  const before = stops.find((stop) => stopKey(stop) === stopKey(move));
+  if (result.kind === 'later' || (before !== undefined && isFailure(before))) return stops;
+  const others = stops.filter((stop) => stop !== before);
+  if (result.kind === 'moved') return others;
+  const { namespace, kind, name, to, pod } = move;
+  const [message, remedy] = [shortened(`${pod.name}: ${result.because}`), shortened(remedyOf(move, result))];
+  const from = result.kind === 'failed' ? validRevisionName(move.from) : undefined;
+  const keptUntil = result.hasEnded === true ? formatRfc3339(nowMs + dayMs) : undefined;
+  const more = withoutUndefined({ cause: result.cause, from, keptUntil });
+  return [...others, { namespace, kind, name, to, because: `move-${result.kind}`, message, remedy, ...more }];
+}
+
+/** Krispr's webhook keeps new pods from the revision, but not if their template or namespace has its label. */
+export function remedyOf({ reason, namespace, from, to }: Pending, { kind, remedy }: Unmoved): string {
+  if (kind !== 'failed' || reason !== 'upgrade') return remedy;
+  const hold = `fairway hold -n ${namespace} --revision ${validRevisionName(from)} --because REASON`;
+  return `${remedy}. New pods may still get ${to}; to prevent that, run in this cluster: ${hold}`;
+}
+
+type Unmoved = Extract<MoveResult, { readonly remedy: string }>;
+
+const shortened = (text: string): string => escapeControls(text).slice(0, 400);
