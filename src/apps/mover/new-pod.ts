@@ -169,7 +169,8 @@ export async function sourceOf(
 function workloadSource(label: string | undefined): Refusal & { readonly hint: string } {
   if (label === undefined)
     return { because: `their workload has no label ${revisionKey}`, hint: 'add it to the manifest, and deploy' };
-  const hint = 'unless an Event of Krispr names another cause, change it in rollouts.yml or the manifest, and deploy';
+  const hint =
+    "change it in rollouts.yml or the manifest, and deploy. If Krispr should replace it, see the workload's Events and run `fairway doctor`";
   return { because: `their workload has the label ${revisionKey}=${label}`, hint };
 }
 

@@ -11,6 +11,7 @@ const disrupted = { phase: 'Failed', conditions: [{ type: 'DisruptionTarget', st
 for (const [what, status, restartPolicy, expected] of [
   ['has failed', { phase: 'Failed' }, 'Never', 'ended'],
   ['has lost its node', disrupted, 'Always', 'later'],
+  ['was evicted', { phase: 'Failed', reason: 'Evicted' }, 'Always', 'later'],
   ['still drains after its application has failed', exited('app', 1), 'Never', 'ended'],
   ['restarts its failed application', exited('app', 1), 'Always', 'failed'],
   ['has a classic proxy that has failed', exited('istio-proxy', 1), 'Never', 'failed'],
@@ -21,3 +22,8 @@ for (const [what, status, restartPolicy, expected] of [
     const result = resultOf({ kind: 'stopped', because: 'no proxy is ready' }, pod, {});
     assert.equal('hasEnded' in result ? 'ended' : result.kind, expected);
   });
+
+test('the failure of a rescue is reported, also if a container has failed', () => {
+  const pod = { metadata: { name: 'job' }, spec: { containers: [], restartPolicy: 'Never' }, status: exited('app', 1) };
+  assert.equal(resultOf({ kind: 'failed', because: 'no image' }, pod, { isRescue: true }).kind, 'failed');
+});

@@ -106,6 +106,7 @@ const rows: readonly (readonly [name: string, changes: Partial<ReviewContext>, v
       { ...failing('1-25-2'), rules: { ...rules, isOlder: () => false } },
       'label forced 1-26-0',
     ],
+    ['a proxy fails in a rollback of pods that have moved twice', failing('1-27-0', '1-25-2'), 'label forced 1-26-0'],
     ['a proxy fails in a rollback', failing('1-27-0'), 'label forced 1-26-0'],
     [
       'a proxy fails, and pods cannot be created with the last revision',

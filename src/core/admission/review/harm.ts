@@ -79,7 +79,7 @@ function proxyHarm(owned: OwnedPod, to: string, context: HarmContext, nowMs: num
   const works = (each: string): boolean =>
     rules.isOlder?.(each, revision) === true && !fails(each) && gatewayHarm(pod, each, context) === undefined;
   const { running, started } = context.lastRevisions?.(controller) ?? {};
-  const last = [running, failedMove?.from, fails(revision) ? started : undefined].find(
+  const last = [running, failedMove?.from, running === revision && fails(revision) ? started : undefined].find(
     (each) => each !== undefined && works(each),
   );
   // The injector of the last revision may be down.

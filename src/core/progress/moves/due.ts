@@ -67,14 +67,17 @@ export function beginTimes(
   const dueMs = dueTimes(fleet, waves, all);
   const openMs = afterOpenMs(fleet.mover, nowMs, 0);
   const failures = failureCounter(stops);
-  const waiting = new Set(
-    [...stops.filter(isFailure), ...all.filter(({ reason }) => reason === 'interrupted')].map(stopKey),
-  );
+  const interrupted = all.filter(({ reason }) => reason === 'interrupted');
+  const waiting = new Set([...stops.filter(isFailure), ...interrupted].map(stopKey));
+  // The failure of a pod that has ended stays for a day, and must not stop a later hold or rollback.
+  const lasting = stops.filter((stop) => isFailure(stop) && stop.keptUntil === undefined);
+  const urgentWaiting = new Set([...lasting, ...interrupted].map(stopKey));
   return (pending) => {
     const { reason } = pending;
     if (reason === 'interrupted' || reason === 'crashed') return nowMs;
+    const own = isUrgent(pending) ? urgentWaiting : waiting;
     const isStopped =
-      (waiting.size > 0 && waiting.has(stopKey(pending))) || (!isUrgent(pending) && failures.isStopped(pending));
+      (own.size > 0 && own.has(stopKey(pending))) || (!isUrgent(pending) && failures.isStopped(pending));
     if (isPaused || isStopped || fleet.mover.pace === 'off') return Number.POSITIVE_INFINITY;
     if (isUrgent(pending)) return nowMs;
     return reason === 'bridged' ? openMs : Math.max(openMs, dueMs(pending));

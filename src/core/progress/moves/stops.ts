@@ -1,5 +1,6 @@
 // Which workloads the results of moves stop, and for how long.
 import type { Way } from '../../rollout/fleet/index.ts';
+import { isLowerVersion } from '../../rollout/plan/index.ts';
 import { dayMs } from '../../std/duration.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
@@ -19,7 +20,7 @@ export type MoveResult =
       readonly staysBecause?: string;
       readonly uncheckedBecause?: string;
     }
-  /** `pauseMs`: no pod of the workload is tried for this time. `hasEnded`: the pod got the phase Failed. */
+  /** `pauseMs`: no pod of the workload is tried for this time. `hasEnded`: its application has ended for good. */
   | ({
       readonly kind: 'failed' | 'refused';
       readonly way: Way;
@@ -41,6 +42,8 @@ export function remainingStops(stops: readonly Stop[], pending: readonly Pending
     if (!isFailure(stop) && begun.has(stopKey(stop))) return [];
     const isKept = nowMs < (parseRfc3339(stop.keptUntil ?? '') ?? 0);
     if (isKept || workloads.has(stopKey(stop)) || unread.has(stop.namespace)) return stop;
+    // Jobs also fail for their own reasons, so they must not stop a cluster for long.
+    if (stop.keptUntil !== undefined) return [];
     // Its pods may have arrived, so Krispr must not take them back.
     const { from: _, ...counted } = stop;
     return stopsOthers(stop) ? counted : [];
@@ -55,7 +58,9 @@ export function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResul
   const { namespace, kind, name, to, pod } = move;
   const [message, remedy] = [shortened(`${pod.name}: ${result.because}`), shortened(remedyOf(move, result))];
   const from = result.kind === 'failed' ? validRevisionName(move.from) : undefined;
-  const keptUntil = result.hasEnded === true ? formatRfc3339(nowMs + dayMs) : undefined;
+  // On the way back, the revision that the pod leaves is the likelier cause.
+  const keptUntil =
+    result.hasEnded === true && !isLowerVersion(to, move.from, undefined) ? formatRfc3339(nowMs + dayMs) : undefined;
   const more = withoutUndefined({ cause: result.cause, from, keptUntil });
   return [...others, { namespace, kind, name, to, because: `move-${result.kind}`, message, remedy, ...more }];
 }

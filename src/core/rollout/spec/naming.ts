@@ -20,7 +20,10 @@ export function revisionNameTrouble(text: string, fleet: Fleet | undefined): Pro
   const name = JSON.stringify(text);
   const known = fleet?.revisions;
   if (known === undefined || known.has(text)) return undefined;
-  const near = closest(text, known.keys());
+  const near = closest(
+    text,
+    known.keys().filter((each) => known.get(each)?.retired !== true),
+  );
   const hint =
     near === undefined
       ? 'add it to `revisions` of fairway.yml'

@@ -31,3 +31,12 @@ for (const [what, restartPolicy, states, expected] of [
     const pod = { metadata: { name: 'job' }, spec: { containers: [], restartPolicy }, status: { containerStatuses } };
     assert.equal(hasApplicationSucceeded(pod), expected);
   });
+
+test('a classic proxy is not left over if the application has its own restart policy', () => {
+  const containerStatuses = [
+    { name: 'app', state: ended },
+    { name: 'istio-proxy', state: running },
+  ];
+  const spec = { containers: [{ name: 'app', restartPolicy: 'Always' }], restartPolicy: 'Never' };
+  assert.equal(isProxyLeftOver({ metadata: { name: 'job' }, spec, status: { containerStatuses } }), false);
+});

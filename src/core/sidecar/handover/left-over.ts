@@ -5,7 +5,12 @@ import { type Pod, proxyName } from './pod.ts';
 export function isProxyLeftOver({ spec, status }: Pod): boolean {
   const all = status?.containerStatuses ?? [];
   const running = all.filter(({ state }) => state?.terminated === undefined);
-  return spec.restartPolicy === 'Never' && all.length > 1 && running.length === 1 && running[0]?.name === proxyName;
+  return neverRestarts(spec) && all.length > 1 && running.length === 1 && running[0]?.name === proxyName;
+}
+
+/** A container can have its own restart policy. Restart rules require one. */
+function neverRestarts({ restartPolicy, containers }: Pod['spec']): boolean {
+  return restartPolicy === 'Never' && containers.every((each) => each.restartPolicy === undefined);
 }
 
 /** Whether the application has ended with exit code 0 and will not restart. The kubelet ends a native sidecar then, but the pod runs until its bridge has drained. */
@@ -21,10 +26,11 @@ export function hasApplicationSucceeded({ spec, status }: Pod): boolean {
 /** Whether a container of the application has ended with an error and will not restart, so that the pod is going to fail. */
 export function hasApplicationFailed({ spec, status }: Pod): boolean {
   const own = (status?.containerStatuses ?? []).filter(({ name }) => name !== proxyName);
-  return spec.restartPolicy === 'Never' && own.some(({ state }) => (state?.terminated?.exitCode ?? 0) !== 0);
+  return neverRestarts(spec) && own.some(({ state }) => (state?.terminated?.exitCode ?? 0) !== 0);
 }
 
-/** Whether Kubernetes ends the pod for a reason outside of it, such as the shutdown of its node. */
+/** Whether Kubernetes ends the pod, for example at the shutdown of its node, by an eviction or at its deadline. */
 export function isDisrupted({ status }: Pod): boolean {
+  if (status?.reason !== undefined) return true;
   return status?.conditions?.some((each) => each.type === 'DisruptionTarget' && each.status === 'True') === true;
 }
