@@ -116,6 +116,16 @@ test('the remedy of a refused hold first names the command that moves the pod', 
   assert.match('remedy' in choice ? choice.remedy : '', /^to move without that object, run `fairway move -n shop`/);
 });
 
+test('if both ways are refused, the remedy does not advise to add one of them', async () => {
+  const { pod, context } = replaceable(injected('c', '1.27.0'));
+  const bare = { ...pod, metadata: { ...pod.metadata, ownerReferences: [] } };
+  const both = { ...context, readMetrics: async () => new Map() };
+  const choice = await chooseWay(both, bare, { namespace: 'shop', to: 'b', ways: ['replace', 'in-place'] });
+  assert.ok(choice.kind === 'refused');
+  assert.match(choice.because, /^only pods that a Deployment .*; in-place: /);
+  assert.doesNotMatch(choice.remedy, /add in-place/);
+});
+
 /** Returns the chosen way, or the reason for the refusal. */
 async function chooseInPlace(
   pod: ReturnType<typeof injectedPod>,

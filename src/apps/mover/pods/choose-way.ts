@@ -48,7 +48,14 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
   const next = await chooseWay(context, pod, { ...request, ways: others });
   if (next.kind !== 'refused') return next;
   if (first.kind !== 'refused') return first;
-  return { ...first, because: `${first.because}; ${next.way}: ${next.because}`, cause: first.cause ?? next.cause };
+  // A remedy must not advise to add the way that has just been refused.
+  const { remedy } = first.remedy.includes(`add ${next.way} to mover.ways`) ? next : first;
+  return {
+    ...first,
+    remedy,
+    because: `${first.because}; ${next.way}: ${next.because}`,
+    cause: first.cause ?? next.cause,
+  };
 }
 
 async function tryInPlace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
