@@ -38,7 +38,7 @@ export interface Stop {
   readonly remedy: string;
   /** `namespace-label`: the refusal no longer applies when that label has changed. */
   readonly cause?: 'namespace-label' | undefined;
-  /** The pod has ended with its failure. The stop lasts at least until then, so that the failures of Jobs with one pod add up. */
+  /** The pod has ended with its failure. The stop lasts until then, so that the failures of Jobs with one pod add up. */
   readonly keptUntil?: string | undefined;
 }
 

@@ -49,7 +49,7 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
   if (next.kind !== 'refused') return next;
   if (first.kind !== 'refused') return first;
   // A remedy must not advise to add the way that has just been refused.
-  const { remedy } = first.remedy.includes(`add ${next.way} to mover.ways`) ? next : first;
+  const remedy = first.remedy.replace(/, or [^,]*add \S+ to mover\.ways.*/, '');
   return {
     ...first,
     remedy,

@@ -23,7 +23,15 @@ for (const [what, status, restartPolicy, expected] of [
     assert.equal('hasEnded' in result ? 'ended' : result.kind, expected);
   });
 
-test('the failure of a rescue is reported, also if a container has failed', () => {
-  const pod = { metadata: { name: 'job' }, spec: { containers: [], restartPolicy: 'Never' }, status: exited('app', 1) };
-  assert.equal(resultOf({ kind: 'failed', because: 'no image' }, pod, { isRescue: true }).kind, 'failed');
+test('a rescue goes on if the application has failed, but reports its own failure while a container runs', () => {
+  const { containerStatuses: ended } = exited('app', 1);
+  const kinds = [ended, [...ended, { name: 'main', state: { running: {} } }]].map((containerStatuses) => {
+    const pod = {
+      metadata: { name: 'job' },
+      spec: { containers: [], restartPolicy: 'Never' },
+      status: { containerStatuses },
+    };
+    return resultOf({ kind: 'failed', because: 'no image' }, pod, { isRescue: true }).kind;
+  });
+  assert.deepEqual(kinds, ['later', 'failed']);
 });

@@ -20,8 +20,7 @@ export function resultOf(outcome: Outcome, after: Pod | undefined, move: Pick<Po
   if (outcome.kind === 'stays') return { kind: 'moved', way: 'in-place', staysBecause: outcome.because };
   if ('hasArrived' in outcome) return { kind: 'later', because: outcome.because, isSoon: true };
   // Such a pod runs until its bridge has drained.
-  const isEnding = hasApplicationFailed(after) && move.isRescue !== true;
-  return isEnding ? resultOfEnd(after, move) : failed('in-place', outcome.because);
+  return hasApplicationFailed(after) ? resultOfEnd(after, move) : failed('in-place', outcome.because);
 }
 
 /** The loss of a node says nothing about the revision. A rescue goes on, because the revision that it leaves may be the cause. */

@@ -256,24 +256,25 @@ test('the failures of pods that have ended count for a day, also for the next le
     return length;
   });
   assert.deepEqual(begun, [1, 1, 1, 0]);
-  cluster.put('a/z/0', older);
-  assert.deepEqual([cluster.pass(), cluster.pass(dayMs), cluster.schedule.stops], [[], ['a/z/0'], []]);
+  cluster.put('a/w/1', older);
+  assert.deepEqual([cluster.pass(), cluster.pass(dayMs), cluster.schedule.stops], [[], ['a/w/1'], []]);
 });
 
 test('a pod that has ended stops neither a later rollback to its revision, nor the way back that it was on', () => {
   const cluster = new Cluster({}, ['a/w/0']);
-  const end = (pod: string): void => {
-    cluster.end({ ...failed, hasEnded: true });
-    cluster.index.remove(pod);
-    cluster.pass();
-  };
   cluster.pass();
-  end('a/w/0');
+  cluster.end({ ...failed, hasEnded: true });
+  cluster.index.remove('a/w/0');
   cluster.put('a/x/0', '1-27-0');
+  cluster.put('a/x/1', '1-27-0');
   cluster.pass();
-  end('a/x/0');
+  cluster.end({ ...failed, hasEnded: true });
+  for (const pod of ['a/x/0', 'a/x/1']) cluster.index.remove(pod);
+  assert.equal(cluster.schedule.stops.length, 1);
   cluster.put('a/w/1', '1-27-0');
   assert.deepEqual([cluster.pass(), cluster.schedule.stops.map(({ name }) => name)], [['a/w/1'], ['w']]);
+  cluster.end(failed);
+  assert.deepEqual(cluster.pass(3_600_000), []);
 });
 
 test('the failures of a rollback are forgotten even if a held pod still has to move', () => {

@@ -40,10 +40,9 @@ export function remainingStops(stops: readonly Stop[], pending: readonly Pending
   const stopsOthers = stopsOthersTest(stops, pending);
   return stops.flatMap((stop) => {
     if (!isFailure(stop) && begun.has(stopKey(stop))) return [];
-    const isKept = nowMs < (parseRfc3339(stop.keptUntil ?? '') ?? 0);
-    if (isKept || workloads.has(stopKey(stop)) || unread.has(stop.namespace)) return stop;
     // Jobs also fail for their own reasons, so they must not stop a cluster for long.
-    if (stop.keptUntil !== undefined) return [];
+    if (stop.keptUntil !== undefined) return nowMs < (parseRfc3339(stop.keptUntil) ?? 0) ? stop : [];
+    if (workloads.has(stopKey(stop)) || unread.has(stop.namespace)) return stop;
     // Its pods may have arrived, so Krispr must not take them back.
     const { from: _, ...counted } = stop;
     return stopsOthers(stop) ? counted : [];
@@ -52,15 +51,17 @@ export function remainingStops(stops: readonly Stop[], pending: readonly Pending
 
 export function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResult, nowMs: number): readonly Stop[] {
   const before = stops.find((stop) => stopKey(stop) === stopKey(move));
-  if (result.kind === 'later' || (before !== undefined && isFailure(before))) return stops;
+  if (result.kind === 'later') return stops;
+  const isReplaced = before?.keptUntil !== undefined && result.kind === 'failed';
+  if (before !== undefined && isFailure(before) && !isReplaced) return stops;
   const others = stops.filter((stop) => stop !== before);
   if (result.kind === 'moved') return others;
   const { namespace, kind, name, to, pod } = move;
+  // On the way back, the revision that the pod leaves is the likelier cause.
+  if (result.hasEnded === true && isLowerVersion(to, move.from, undefined)) return stops;
   const [message, remedy] = [shortened(`${pod.name}: ${result.because}`), shortened(remedyOf(move, result))];
   const from = result.kind === 'failed' ? validRevisionName(move.from) : undefined;
-  // On the way back, the revision that the pod leaves is the likelier cause.
-  const keptUntil =
-    result.hasEnded === true && !isLowerVersion(to, move.from, undefined) ? formatRfc3339(nowMs + dayMs) : undefined;
+  const keptUntil = result.hasEnded === true ? formatRfc3339(nowMs + dayMs) : undefined;
   const more = withoutUndefined({ cause: result.cause, from, keptUntil });
   return [...others, { namespace, kind, name, to, because: `move-${result.kind}`, message, remedy, ...more }];
 }

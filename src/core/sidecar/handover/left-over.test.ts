@@ -32,11 +32,16 @@ for (const [what, restartPolicy, states, expected] of [
     assert.equal(hasApplicationSucceeded(pod), expected);
   });
 
-test('a classic proxy is not left over if the application has its own restart policy', () => {
-  const containerStatuses = [
-    { name: 'app', state: ended },
-    { name: 'istio-proxy', state: running },
-  ];
-  const spec = { containers: [{ name: 'app', restartPolicy: 'Always' }], restartPolicy: 'Never' };
-  assert.equal(isProxyLeftOver({ metadata: { name: 'job' }, spec, status: { containerStatuses } }), false);
-});
+for (const [restartPolicy, exitCode, expected] of [
+  ['Always', 0, false],
+  ['Never', 0, true],
+  ['Never', 42, false],
+] as const)
+  test(`a container with its own restart policy ${restartPolicy} and exit code ${exitCode} leaves its proxy over: ${expected}`, () => {
+    const containerStatuses = [
+      { name: 'app', state: { terminated: { exitCode } } },
+      { name: 'istio-proxy', state: running },
+    ];
+    const spec = { containers: [{ name: 'app', restartPolicy }], restartPolicy: 'Never' };
+    assert.equal(isProxyLeftOver({ metadata: { name: 'job' }, spec, status: { containerStatuses } }), expected);
+  });

@@ -2,15 +2,21 @@
 import { type Pod, proxyName } from './pod.ts';
 
 /** Whether a classic proxy is the last container that runs, and no other one will start again. */
-export function isProxyLeftOver({ spec, status }: Pod): boolean {
-  const all = status?.containerStatuses ?? [];
-  const running = all.filter(({ state }) => state?.terminated === undefined);
-  return neverRestarts(spec) && all.length > 1 && running.length === 1 && running[0]?.name === proxyName;
+export function isProxyLeftOver(pod: Pod): boolean {
+  const proxy = pod.status?.containerStatuses?.find(({ name }) => name === proxyName);
+  return proxy !== undefined && proxy.state?.terminated === undefined && finalExitCodes(pod).length > 0;
 }
 
-/** A container can have its own restart policy. Restart rules require one. */
-function neverRestarts({ restartPolicy, containers }: Pod['spec']): boolean {
-  return restartPolicy === 'Never' && containers.every((each) => each.restartPolicy === undefined);
+/** Those of the application's containers. Empty if one of them runs or may start again. */
+function finalExitCodes({ spec, status }: Pod): readonly number[] {
+  const own = (status?.containerStatuses ?? []).filter(({ name }) => name !== proxyName);
+  const codes = own.flatMap(({ name, state }) => {
+    const code = state?.terminated?.exitCode;
+    // A container with its own policy can have rules that restart it after an error.
+    const policy = spec.containers.find((each) => each.name === name)?.restartPolicy;
+    return code === undefined || policy === 'Always' || (policy !== undefined && code !== 0) ? [] : code;
+  });
+  return spec.restartPolicy === 'Never' && codes.length === own.length ? codes : [];
 }
 
 /** Whether the application has ended with exit code 0 and will not restart. The kubelet ends a native sidecar then, but the pod runs until its bridge has drained. */
@@ -23,10 +29,9 @@ export function hasApplicationSucceeded({ spec, status }: Pod): boolean {
   );
 }
 
-/** Whether a container of the application has ended with an error and will not restart, so that the pod is going to fail. */
-export function hasApplicationFailed({ spec, status }: Pod): boolean {
-  const own = (status?.containerStatuses ?? []).filter(({ name }) => name !== proxyName);
-  return neverRestarts(spec) && own.some(({ state }) => (state?.terminated?.exitCode ?? 0) !== 0);
+/** Whether the application has ended with an error and will not restart, so that the pod is going to fail. */
+export function hasApplicationFailed(pod: Pod): boolean {
+  return finalExitCodes(pod).some((code) => code !== 0);
 }
 
 /** Whether Kubernetes ends the pod, for example at the shutdown of its node, by an eviction or at its deadline. */
