@@ -124,8 +124,8 @@ function startAgent({ folder, ports, bootstrap, options }: Place): Agent {
   return { process: child, log, output, ended };
 }
 
-function commandOf(args: readonly string[], built = process.env['FAIRWAY_AGENT']): [string, string[]] {
-  return built === undefined ? [process.execPath, [agentFile, ...args]] : [built, [...args]];
+function commandOf(args: readonly string[], file = process.env['FAIRWAY_AGENT'] ?? agentFile): [string, string[]] {
+  return /\.(?:ts|c?js)$/.test(file) ? [process.execPath, [file, ...args]] : [file, [...args]];
 }
 
 /**

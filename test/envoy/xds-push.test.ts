@@ -28,7 +28,7 @@ const withinMs = 60_000;
 const maxPeakMb = 40;
 
 for (const [what, agent] of [
-  ['on Node', () => undefined],
+  ['on Node', () => join(import.meta.dirname, '../../src/cli/pilot-agent.ts')],
   ['as one file', () => buildAgent('linux-x64', folder)],
 ] as const) {
   test(`the agent ${what} forwards 100 MB to a slow reader without buffering`, timeLimit, async (t) => {
@@ -58,11 +58,11 @@ interface Pushes {
   readonly pushed: (size: number) => Promise<number>;
 }
 
-async function startPushes(t: TestContext, agent: string | undefined): Promise<Pushes> {
+async function startPushes(t: TestContext, agent: string): Promise<Pushes> {
   const mesh = await newMesh();
   const plane = await startPlane(t, mesh);
   const scene = await startScene(t, {
-    ...(agent === undefined ? {} : { agent }),
+    agent,
     ...planeAt(plane.port),
     prepare: (prepared) => writeFileSync(join(prepared.folder, rootFile), mesh.authority.root),
   });
