@@ -180,7 +180,7 @@ function nextRevisionOf(app: string): string {
   return kubectl(['create', '--dry-run=server', '-o', label, '-f', '-'], JSON.stringify(next));
 }
 
-test('a failed move stops its workload and keeps its new pods back until the Mesh is resumed, and one command brings the team back', async (t) => {
+test('a failed move keeps its workload on the old revision until the Mesh is resumed, and one command brings the team back', async (t) => {
   const annotate = (text: string) => kubectl(['-n', namespace, 'annotate', 'pod', '-l', 'app=single', text]);
   await withoutLoss(t, deployments, async () => {
     annotate('sidecar.istio.io/proxyImage=rig.test/proxyv2:missing');

@@ -10,7 +10,7 @@ export function followFailedMoves(follow: Follow): (namespace: string) => readon
   follow(meshResource, 'objects', {
     put: (object) => {
       const mesh = object as Mesh;
-      // The mover tries again before it writes the status, and its replacements need new pods with the revision.
+      // After a resume, the mover replaces pods before it updates the status. Their successors must get the new revision.
       const stops = isResumed(mesh) ? [] : (mesh.status?.mover?.stops ?? []);
       byNamespace = Map.groupBy(stops.filter(isFailure), ({ namespace }) => namespace);
       uid = mesh.metadata.uid;

@@ -58,7 +58,7 @@ function withFailedApplication(pod: SimulatedPod, annotations: object = {}): Mov
   return { ...context, cluster: { ...context.cluster, send } };
 }
 
-test('the proxy of an ended application is ended, also if an earlier call has restarted it', async () => {
+test('a move ends the proxy of a Job that has exited, also if an earlier call has restarted that proxy', async () => {
   const pod = new SimulatedPod();
   const context = withFailedApplication(pod, drainedAnnotations(1));
   const paths: string[] = [];
@@ -70,12 +70,12 @@ test('the proxy of an ended application is ended, also if an earlier call has re
   assert.equal(paths[0], '/quitquitquit');
 });
 
-test('an application that had failed before its move is not blamed on it', async () => {
+test('a move is not blamed for an application that had already failed', async () => {
   const pod = new SimulatedPod({ end: { atMs: 5000, phase: 'Failed' } });
   assert.deepEqual(await movePod(withFailedApplication(pod), pod.move, () => {}), { kind: 'gone' });
 });
 
-test('neither is a moved pod that fails while it waits for its rollback', async () => {
+test('a move is not blamed for a moved pod that fails while it waits for its rollback', async () => {
   const pod = new SimulatedPod({ end: { atMs: 3_602_000, phase: 'Failed' } });
   await movePod(pod.context(), pod.move, () => {});
   const context = pod.context();

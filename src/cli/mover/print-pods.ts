@@ -1,8 +1,10 @@
 // What `fairway mover serve --dry-run` prints about pods: when each workload would begin to move, and in which way.
+
 import { sendTo } from '../../apps/mover/pod-client.ts';
 import { chooseWay, type WayContext } from '../../apps/mover/pods/choose-way.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
-import { isMeshPaused, readMesh } from '../../apps/mover/pods/mesh.ts';
+import { readMesh } from '../../apps/mover/pods/mesh.ts';
+import { isMeshPaused } from '../../core/progress/index.ts';
 import { forecastMoves, isUrgent, type MoveRules, type Pending } from '../../core/progress/moves/index.ts';
 import type { Way } from '../../core/rollout/fleet/index.ts';
 import { workloadKey } from '../../core/rollout/inventory/index.ts';

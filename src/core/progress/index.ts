@@ -9,6 +9,7 @@ export {
 } from './cluster-state.ts';
 export { initContainerWarnings, lostNamespaceWarnings } from './label-remedy.ts';
 export {
+  isMeshPaused,
   isResumed,
   type Mesh,
   type MeshStatus,

@@ -127,9 +127,13 @@ export interface Mesh {
   readonly status?: Partial<MeshStatus>;
 }
 
+export function isMeshPaused(mesh: Mesh | undefined): boolean {
+  return mesh?.spec?.paused === true;
+}
+
 /** Whether the Mesh was resumed after the generation that the mover has seen. Earlier failures then no longer count. */
 export function isResumed(mesh: Mesh, seenGeneration = mesh.status?.observedGeneration): boolean {
-  return mesh.spec?.paused !== true && mesh.metadata.generation !== seenGeneration;
+  return !isMeshPaused(mesh) && mesh.metadata.generation !== seenGeneration;
 }
 
 const paused = z.boolean().default(false).describe('While it is true, the mover begins no move.');

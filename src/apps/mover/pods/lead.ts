@@ -1,6 +1,7 @@
 // The work of the leader: passes that begin moves, and the status of the Mesh.
 
 import {
+  isMeshPaused,
   isResumed,
   type MachineState,
   type Mesh,
@@ -24,7 +25,7 @@ import {
 } from '../../../core/progress/moves/index.ts';
 import { withoutUndefined } from '../../../core/std/json.ts';
 import { fenced } from '../leadership.ts';
-import { isMeshPaused, readOrCreateMesh, writeStatus } from './mesh.ts';
+import { readOrCreateMesh, writeStatus } from './mesh.ts';
 import { PodMover, type PodMoverContext } from './pod-mover.ts';
 import { logFields, type ReportContext, reportMove } from './report.ts';
 

@@ -27,10 +27,6 @@ export async function readOrCreateMesh(cluster: Cluster): Promise<Mesh> {
   });
 }
 
-export function isMeshPaused(mesh: Mesh | undefined): boolean {
-  return mesh?.spec?.paused === true;
-}
-
 /** If the API server rejects the progress, the mover's state is still written, because the next leader and Krispr need it. */
 export async function writeStatus(cluster: Cluster, input: MeshStatusInput): Promise<void> {
   const request = { method: 'PATCH', path: `${meshPath}/status`, contentType: 'application/json-patch+json' } as const;

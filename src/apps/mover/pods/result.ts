@@ -19,7 +19,7 @@ export function resultOf(outcome: Outcome, after: Pod | undefined, move: Pick<Po
   if (outcome.kind === 'done') return { kind: 'moved', way: 'in-place' };
   if (outcome.kind === 'stays') return { kind: 'moved', way: 'in-place', staysBecause: outcome.because };
   if ('hasArrived' in outcome) return { kind: 'later', because: outcome.because, isSoon: true };
-  // Such a pod runs until its bridge has drained.
+  // A pod whose application has failed runs until its bridge has drained.
   return hasApplicationFailed(after) ? resultOfEnd(after, move) : failed('in-place', outcome.because);
 }
 

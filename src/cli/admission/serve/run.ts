@@ -295,5 +295,6 @@ function duration(text: string, flag: string): number {
 
 /** Many clusters have no Gateway API or no mover, and a quiet watch of Events expires because it gets no bookmarks. */
 function isUsual({ resource, status }: Readonly<Record<string, unknown>>): boolean {
-  return status === 404 ? resource === 'gateways' || resource === 'meshes' : resource === 'events' && status === 410;
+  const isOptional = resource === 'gateways' || resource === 'meshes';
+  return (isOptional && status === 404) || (resource === 'events' && status === 410);
 }

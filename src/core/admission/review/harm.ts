@@ -79,9 +79,8 @@ function proxyHarm(owned: OwnedPod, to: string, context: HarmContext, nowMs: num
   const works = (each: string): boolean =>
     rules.isOlder?.(each, revision) === true && !fails(each) && gatewayHarm(pod, each, context) === undefined;
   const { running, started } = context.lastRevisions?.(controller) ?? {};
-  const last = [running, failedMove?.from, running === revision && fails(revision) ? started : undefined].find(
-    (each) => each !== undefined && works(each),
-  );
+  const beforeMove = running === revision && fails(revision) ? started : undefined;
+  const last = [running, failedMove?.from, beforeMove].find((each) => each !== undefined && works(each));
   // The injector of the last revision may be down.
   if (last === undefined || context.rejections?.hasRejectedFallback(controller, nowMs) === true) return undefined;
   const label = textOf(pod.at('template', ['metadata', 'labels', revisionKey]));
@@ -93,7 +92,7 @@ function proxyHarm(owned: OwnedPod, to: string, context: HarmContext, nowMs: num
   return { because: 'proxy-failing', why, harmsOwnLabel: label !== last, instead: last };
 }
 
-/** It does not count during a hold on that revision: the team has chosen it, and may not be allowed to resume the Mesh. */
+/** A failed move does not count during a hold on its revision. The team has chosen that revision, and may not be allowed to resume the Mesh. */
 function findFailedMove({ controller, owners }: OwnedPod, to: string, context: HarmContext): FailedMove | undefined {
   const { namespace } = controller;
   const failed = context.failedMovesIn?.(namespace).filter((each) => each.to === to) ?? [];

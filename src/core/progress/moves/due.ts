@@ -75,9 +75,9 @@ export function beginTimes(
   return (pending) => {
     const { reason } = pending;
     if (reason === 'interrupted' || reason === 'crashed') return nowMs;
-    const own = isUrgent(pending) ? urgentWaiting : waiting;
+    const blocked = isUrgent(pending) ? urgentWaiting : waiting;
     const isStopped =
-      (own.size > 0 && own.has(stopKey(pending))) || (!isUrgent(pending) && failures.isStopped(pending));
+      (blocked.size > 0 && blocked.has(stopKey(pending))) || (!isUrgent(pending) && failures.isStopped(pending));
     if (isPaused || isStopped || fleet.mover.pace === 'off') return Number.POSITIVE_INFINITY;
     if (isUrgent(pending)) return nowMs;
     return reason === 'bridged' ? openMs : Math.max(openMs, dueMs(pending));

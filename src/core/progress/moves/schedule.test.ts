@@ -260,7 +260,7 @@ test('the failures of pods that have ended count for a day, also for the next le
   assert.deepEqual([cluster.pass(), cluster.pass(dayMs), cluster.schedule.stops], [[], ['a/w/1'], []]);
 });
 
-test('a pod that has ended stops neither a later rollback to its revision, nor the way back that it was on', () => {
+test('a failed Job stops no rollback, but the failure of the rollback itself does', () => {
   const cluster = new Cluster({}, ['a/w/0']);
   cluster.pass();
   cluster.end({ ...failed, hasEnded: true });

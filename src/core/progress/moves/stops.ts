@@ -20,7 +20,7 @@ export type MoveResult =
       readonly staysBecause?: string;
       readonly uncheckedBecause?: string;
     }
-  /** `pauseMs`: no pod of the workload is tried for this time. `hasEnded`: its application has ended for good. */
+  /** `pauseMs`: no pod of the workload is tried for this time. `hasEnded`: its application has ended and will not restart. */
   | ({
       readonly kind: 'failed' | 'refused';
       readonly way: Way;
@@ -43,7 +43,7 @@ export function remainingStops(stops: readonly Stop[], pending: readonly Pending
     // Jobs also fail for their own reasons, so they must not stop a cluster for long.
     if (stop.keptUntil !== undefined) return nowMs < (parseRfc3339(stop.keptUntil) ?? 0) ? stop : [];
     if (workloads.has(stopKey(stop)) || unread.has(stop.namespace)) return stop;
-    // Its pods may have arrived, so Krispr must not take them back.
+    // The stop may still count for other workloads. Without `from`, Krispr does not downgrade pods that have arrived.
     const { from: _, ...counted } = stop;
     return stopsOthers(stop) ? counted : [];
   });
@@ -66,7 +66,7 @@ export function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResul
   return [...others, { namespace, kind, name, to, because: `move-${result.kind}`, message, remedy, ...more }];
 }
 
-/** Krispr's webhook keeps new pods from the revision, but not if their template or namespace has its label. */
+/** Krispr's webhook gives new pods the old revision, unless their template or namespace has the label of the new one. */
 export function remedyOf({ reason, namespace, from, to }: Pending, { kind, remedy }: Unmoved): string {
   if (kind !== 'failed' || reason !== 'upgrade') return remedy;
   const hold = `fairway hold -n ${namespace} --revision ${validRevisionName(from)} --because REASON`;

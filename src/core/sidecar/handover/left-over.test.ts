@@ -37,7 +37,7 @@ for (const [restartPolicy, exitCode, expected] of [
   ['Never', 0, true],
   ['Never', 42, false],
 ] as const)
-  test(`a container with its own restart policy ${restartPolicy} and exit code ${exitCode} leaves its proxy over: ${expected}`, () => {
+  test(`a classic proxy is left over if a container with restartPolicy ${restartPolicy} exits with ${exitCode}: ${expected}`, () => {
     const containerStatuses = [
       { name: 'app', state: { terminated: { exitCode } } },
       { name: 'istio-proxy', state: running },

@@ -7,7 +7,7 @@ export function isProxyLeftOver(pod: Pod): boolean {
   return proxy !== undefined && proxy.state?.terminated === undefined && finalExitCodes(pod).length > 0;
 }
 
-/** Those of the application's containers. Empty if one of them runs or may start again. */
+/** The exit codes of the application's containers. Empty if a container runs or may start again. */
 function finalExitCodes({ spec, status }: Pod): readonly number[] {
   const own = (status?.containerStatuses ?? []).filter(({ name }) => name !== proxyName);
   const codes = own.flatMap(({ name, state }) => {
