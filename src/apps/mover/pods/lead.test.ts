@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { progressOf } from '../../../core/progress/index.ts';
+import { defaultFleet, defaultMover } from '../../../core/rollout/fleet/index.ts';
+import type { ClusterRequest } from '../../../ports/cluster.ts';
+import { createMoverMetrics } from '../metrics.ts';
+import { type LeadContext, leadPods } from './lead.ts';
+
+const workload = { namespace: 'shop', kind: 'Deployment', name: 'web', from: 'old', to: 'new' };
+const pending = [{ ...workload, pods: new Map([['u', 'web-1']]), bucket: '', reason: 'upgrade' }];
+const stops = [{ ...workload, because: 'move-failed', message: '', remedy: '' }];
+const progress = progressOf({ clusters: [], unreachable: [], editedMs: undefined, nowMs: 0 });
+
+interface Server {
+  /** The uid of the Mesh in each pass. */
+  readonly uids: readonly string[];
+  readonly rejectsProgress?: boolean;
+}
+
+/** Leads a cluster whose Mesh has a failed move. Returns the log, and the operations of the patches that were accepted. */
+async function lead({ uids, rejectsProgress = false }: Server) {
+  const [lines, written, leadership] = [[] as string[], [] as { path: string }[], new AbortController()];
+  let passes = 0;
+  const send = async ({ method, path, body }: ClusterRequest) => {
+    if (!path.includes('/meshes')) return { status: 404, body: {} };
+    if (method === 'GET') {
+      const metadata = { uid: uids[passes++], generation: 7 };
+      if (passes === uids.length) leadership.abort();
+      return { status: 200, body: { metadata, status: { observedGeneration: 7, mover: { waves: [], stops } } } };
+    }
+    const operations = body as { path: string }[];
+    if (rejectsProgress && operations[0]?.path === '/status') return { status: 422, body: { message: 'too large' } };
+    written.push(...operations);
+    return { status: 200, body: {} };
+  };
+  const write = (_: object, line: string) => lines.push(line);
+  const context = {
+    cluster: { send },
+    log: { info: write, warn: write, error: write },
+    metrics: createMoverMetrics(),
+    nowMs: () => passes * 2000,
+    sleep: () => nextTurn(),
+    readRules: () => ({ fleet: { ...defaultFleet, mover: { ...defaultMover, pace: 0 } } }),
+    readPending: async () => pending,
+    readProgress: async () => progress,
+    cleanUp: async () => {},
+  };
+  await leadPods(context as unknown as LeadContext, leadership.signal);
+  return { lines, written };
+}
+
+test('a failed workload is tried again only after the Mesh was deleted', async () => {
+  assert.deepEqual((await lead({ uids: ['a', 'a', 'a', 'a'] })).lines, []);
+  assert.equal((await lead({ uids: ['a', 'a', 'b', 'b'] })).lines[0], 'move begins');
+});
+
+test("if the API server rejects the progress, the mover's state is written with its generation", async () => {
+  const { lines, written } = await lead({ uids: ['a', 'a', 'a', 'a'], rejectsProgress: true });
+  assert.deepEqual(lines, ['cannot write the status of the Mesh']);
+  assert.partialDeepStrictEqual(written, [
+    { path: '/status/mover', value: { stops } },
+    { path: '/status/observedGeneration', value: 7 },
+  ]);
+});
