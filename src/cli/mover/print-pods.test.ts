@@ -24,6 +24,24 @@ test('a failed read affects only the row of its workload', async () => {
   assert.match(output, /tenant\/Pod\/p .* later: too large\n.*web\/Pod\/p .* none: it has ended\n/);
 });
 
+test('a failed workload has its failure instead of a way, and a StatefulSet without a pod has no row', async () => {
+  const move = { kind: 'StatefulSet', name: 'db', from: 'a', to: 'b', reason: 'upgrade' };
+  const stops = [{ ...move, namespace: 'web', because: 'move-failed', message: 'db-0: no image' }];
+  const context = {
+    cluster: { send: () => Promise.resolve({ status: 200, body: { metadata: {}, status: { mover: { stops } } } }) },
+    readRules: () => ({ fleet: defaultFleet }),
+    readPending: () =>
+      Promise.resolve([
+        { ...move, namespace: 'web', pods: new Map([['u', 'db-0']]) },
+        { ...move, namespace: 'empty', pods: new Map() },
+      ]),
+  };
+  let output = '';
+  const io = { nowMs: () => 0, stdout: { write: (text: string) => (output += text) } };
+  await printPods(context as unknown as Parameters<typeof printPods>[0], io as unknown as Io);
+  assert.match(output, /WAY\nstopped +web\/StatefulSet\/db .* failed: db-0: no image\n$/);
+});
+
 const lifecycle = { preStop: { sleep: { seconds: 5 } } };
 for (const [container, expected] of [
   [{}, 'replace: can lose requests without a readiness probe and a preStop hook'],

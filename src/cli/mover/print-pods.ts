@@ -4,8 +4,8 @@ import { sendTo } from '../../apps/mover/pod-client.ts';
 import { chooseWay, type WayContext } from '../../apps/mover/pods/choose-way.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
 import { readMesh } from '../../apps/mover/pods/mesh.ts';
-import { isMeshPaused } from '../../core/progress/index.ts';
-import { forecastMoves, isUrgent, type MoveRules, type Pending } from '../../core/progress/moves/index.ts';
+import { isFailure, isMeshPaused, type Stop } from '../../core/progress/index.ts';
+import { forecastMoves, isUrgent, type MoveRules, type Pending, stopKey } from '../../core/progress/moves/index.ts';
 import type { Way } from '../../core/rollout/fleet/index.ts';
 import { workloadKey } from '../../core/rollout/inventory/index.ts';
 import { type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
@@ -26,22 +26,31 @@ export async function printPods(
   const { cluster, readPending, readRules } = context;
   const mesh = await readMesh(cluster);
   const rules = { ...readRules(), isPaused: isMeshPaused(mesh) };
-  const pending = await readPending(rules);
-  await printMoves(context, rules, forecastMoves(rules, mesh?.status?.mover, pending, io.nowMs()), io);
+  const pending = (await readPending(rules)).filter(({ pods }) => pods.size > 0);
+  const saved = mesh?.status?.mover;
+  const failures = new Map(saved?.stops.filter(isFailure).map((stop) => [stopKey(stop), stop]));
+  const moves = forecastMoves(rules, saved, pending, io.nowMs()).map((each) => ({
+    ...each,
+    failure: Number.isFinite(each.atMs) ? undefined : failures.get(stopKey(each.pending)),
+  }));
+  await printMoves(context, rules, moves, io);
   return pending;
 }
 
-async function printMoves(context: WayContext, rules: MoveRules, moves: ReturnType<typeof forecastMoves>, io: Io) {
+type Row = ReturnType<typeof forecastMoves>[number] & { readonly failure: Stop | undefined };
+
+async function printMoves(context: WayContext, rules: MoveRules, moves: readonly Row[], io: Io) {
   const { ways, pace } = rules.fleet.mover;
   if (moves.length === 0) return writeLine(io.stdout, 'No pod has to move.');
   const pods = moves.reduce((sum, { pending }) => sum + pending.pods.size, 0);
   const obstacle = rules.isPaused ? ' The Mesh is paused.' : pace === 'off' ? ' mover.pace of fairway.yml is off.' : '';
   const rows = [['FROM (UTC)', 'WORKLOAD', 'PODS', 'REVISION', 'WAY']];
-  for (const { pending, atMs } of moves.slice(0, mostRows)) {
+  for (const { pending, atMs, failure } of moves.slice(0, mostRows)) {
     const time = Number.isFinite(atMs) ? new Date(atMs).toISOString().slice(0, 16).replace('T', ' ') : 'stopped';
     const route = pending.from === pending.to ? `moving to ${pending.to}` : `${pending.from} → ${pending.to}`;
     const what = [workloadKey(pending), String(pending.pods.size), route];
-    rows.push([time, ...what, await wayOf(context, pending, ways).catch(laterIfTransient)]);
+    const way = failure ? `failed: ${failure.message}` : await wayOf(context, pending, ways).catch(laterIfTransient);
+    rows.push([time, ...what, way]);
   }
   io.stdout.write(`${pluralize(pods, 'pod')} to move.${obstacle}\n\n${table(rows, io.columns)}`);
   if (moves.length > mostRows) writeLine(io.stdout, `and ${moves.length - mostRows} more`);

@@ -55,7 +55,7 @@ export async function runMover(flags: MoverFlags, io: Io): Promise<void> {
   const local = configMap === undefined ? await source.read() : undefined;
   const [log, metrics] = [pino({ base: null }, io.stderr), createMoverMetrics()];
   const cluster = await connectCluster(flags, io, (what, at) => what === 'failed' && log.warn(at, watchFailed));
-  const caches = startCaches(cluster);
+  const caches = startCaches(cluster, io.nowMs);
   try {
     if (configMap !== undefined) source = await configMapSource({ ...flags, configMap }, { cluster, log, isOnce });
     const first = local ?? (await source.read());

@@ -45,7 +45,8 @@ export function podSources({ cluster, caches, log, readRules, nowMs }: Inputs): 
     isServed: (revision) => caches.served().has(revision),
     readPending: async (rules) => {
       const crashed = await caches.bridges.read(cluster);
-      const pending = await owners.withOwners(pendingPods(caches.pods.groups(), rules, caches.tags(), crashed));
+      const groups = [...caches.pods.groups(), ...caches.vacancies.groups()];
+      const pending = await owners.withOwners(pendingPods(groups, rules, caches.tags(), crashed));
       return pending.map((each) => ({ ...each, labelled: labelled.get(each.namespace) }));
     },
     readSelecting: revisionSelectors(cluster, nowMs),

@@ -3,12 +3,12 @@ import { test } from 'node:test';
 import { defaultFleet as fleet } from '../rollout/fleet/index.ts';
 import type { InventoryWorkload } from '../rollout/inventory/index.ts';
 import { parseRollouts } from '../rollout/spec/index.ts';
-import { type ClusterState, usesOf } from './index.ts';
+import { type ClusterState, type Stop, usesOf } from './index.ts';
 
 const [older, newer] = ['1-25-2', '1-26-0'];
 const lastJobs = new Map([['shop/CronJob/sum', older]]);
 
-function remedy(given: Partial<InventoryWorkload>, holds: ClusterState['holds'] = new Map()): string {
+function remedy(given: Partial<InventoryWorkload>, more: Partial<ClusterState> = {}): string {
   const rollouts = parseRollouts(`production: {${newer}: 100}`, { fleet });
   assert.ok(rollouts.kind === 'valid');
   const inventory = {
@@ -17,7 +17,11 @@ function remedy(given: Partial<InventoryWorkload>, holds: ClusterState['holds'] 
     workloads: [{ namespace: 'shop', kind: 'Deployment', name: 'a', pods: 1, outsideMesh: false, ...given }],
   };
   return (
-    usesOf(older, [{ name: '', inventory, rollouts: rollouts.value, fleet, holds, lastJobs }], 0).at(-1)?.remedy ?? ''
+    usesOf(
+      older,
+      [{ name: '', inventory, rollouts: rollouts.value, fleet, holds: new Map(), lastJobs, ...more }],
+      0,
+    ).at(-1)?.remedy ?? ''
   );
 }
 
@@ -38,7 +42,18 @@ for (const [workload, expected] of [
 
 test('the remedy for held pods is the end of the hold', () => {
   const holds = new Map([['shop', { namespace: 'shop', revision: older, untilMs: 1, because: '' }]]);
-  assert.match(remedy({ running: { [older]: 1 } }, holds), /fairway hold release -n shop$/);
+  assert.match(remedy({ running: { [older]: 1 } }, { holds }), /fairway hold release -n shop$/);
+});
+
+test('after a failed move, the remedy is not to move or replace the pods', () => {
+  const stop = { namespace: 'shop', kind: 'Deployment', name: 'a', to: newer, message: '', remedy: '' };
+  const after = (because: Stop['because']) =>
+    remedy(
+      { running: { [older]: 1 } },
+      { mover: { seenAt: '', isPaused: false, waves: [], stops: [{ ...stop, because }] } },
+    );
+  assert.match(after('move-failed'), /^its move has failed/);
+  assert.match(after('move-refused'), /^fairway move/);
 });
 
 test('the remedy is `fairway mutate` only in namespaces that it changes', () => {

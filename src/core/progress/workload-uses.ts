@@ -5,6 +5,7 @@ import { unreachedHint } from '../rollout/reach/index.ts';
 import { pluralize } from '../std/pluralize.ts';
 import { adoptHint, revisionKey } from '../workload/index.ts';
 import { type ClusterState, effectiveHolds, istiodServices, resolverOf } from './cluster-state.ts';
+import { isFailure } from './mover-state.ts';
 import { replaceHint } from './replace-hint.ts';
 
 interface Reason {
@@ -18,6 +19,8 @@ interface Situation {
   readonly isHeld: boolean;
   /** The template names the revision, and `fairway mutate` would leave it unchanged. */
   readonly isSkipped: boolean;
+  /** The mover has failed to move the workload. */
+  readonly hasFailed: boolean;
 }
 
 const byMutate = 'deploy it with `fairway mutate`';
@@ -27,11 +30,14 @@ const byHand = `change the label ${revisionKey} of its template yourself, becaus
 export function workloadUses(revision: string, cluster: ClusterState): readonly (Reason & { readonly by: string })[] {
   const [holds, resolve] = [effectiveHolds(cluster), resolverOf(cluster)];
   const services = istiodServices(revision, cluster);
+  const failed = new Set(
+    cluster.mover?.stops.filter((stop) => isFailure(stop) && stop.to !== revision).map(workloadKey),
+  );
   return cluster.inventory.workloads.flatMap((workload) => {
     const isHeld = holds.get(workload.namespace)?.revision === revision;
     const isSkipped = workload.revision === revision && resolve(workload.namespace).kind === 'outside';
     const use =
-      workloadUse(workload, { revision, isHeld, isSkipped }) ??
+      workloadUse(workload, { revision, isHeld, isSkipped, hasFailed: failed.has(workloadKey(workload)) }) ??
       lastJobUse(workload, revision, cluster) ??
       addressUse(workload, services);
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
@@ -110,11 +116,12 @@ function unfinishedUse({ namespace, unfinishedMoves = 0 }: InventoryWorkload): R
 }
 
 /** Nothing injects the proxies of gateways and of ztunnel, so new pods have the same revision. */
-function remedyFor(workload: InventoryWorkload, { revision, isHeld, isSkipped }: Situation): string {
+function remedyFor(workload: InventoryWorkload, { revision, isHeld, isSkipped, hasFailed }: Situation): string {
   const { namespace, kind, outsideMesh, injected } = workload;
   if (kind === 'Gateway') return unreachedHint('gateway');
   if (outsideMesh) return unreachedHint('own-proxy');
   if (isHeld) return `wait for the end of the hold, or ask its owner to run: ${releaseCommand(namespace)}`;
+  if (hasFailed) return 'its move has failed, and new pods may have the same defect: see `fairway status`';
   if (isSkipped && injected === revision) return byHand;
   // New pods may get the same revision again.
   return `fairway move -n ${namespace}, or ${injected === revision ? byMutate : 'replace the pods'}`;

@@ -1,6 +1,6 @@
 // The mover's copies of a cluster's objects. Both replicas have them, so that a new leader can continue at once.
 import { injectorsOf } from '../../../core/admission/injectors/index.ts';
-import { type IndexedObject, PodIndex } from '../../../core/progress/moves/index.ts';
+import { type IndexedObject, PodIndex, Vacancies } from '../../../core/progress/moves/index.ts';
 import { activeHolds, type Hold, holdName, isActive } from '../../../core/rollout/hold/index.ts';
 import { notEnded } from '../../../core/workload/index.ts';
 import type { Cluster, Sink } from '../../../ports/cluster.ts';
@@ -8,6 +8,7 @@ import { CrashedBridges } from './crashed-bridges.ts';
 
 export interface Caches {
   readonly pods: PodIndex;
+  readonly vacancies: Vacancies;
   readonly bridges: CrashedBridges;
   readonly holds: (nowMs: number) => ReadonlyMap<string, Hold>;
   /** The revisions that injectors serve. */
@@ -24,16 +25,17 @@ const resources = {
   webhooks: { group: 'admissionregistration.k8s.io', version: 'v1', plural: 'mutatingwebhookconfigurations' },
 };
 
-export function startCaches({ follow }: Pick<Cluster, 'follow'>): Caches {
-  const [pods, bridges] = [new PodIndex(), new CrashedBridges()];
+export function startCaches({ follow }: Pick<Cluster, 'follow'>, clock: () => number): Caches {
+  const [pods, vacancies, bridges] = [new PodIndex(), new Vacancies(clock), new CrashedBridges()];
   const [holds, injectors] = [copyOf(validHolds), copyOf((configuration) => injectorsOf([configuration]))];
   const followers = [
-    follow(resources.pods, 'metadata', toAll([pods, bridges])),
+    follow(resources.pods, 'metadata', toAll([pods, vacancies, bridges])),
     follow(resources.holds, 'objects', holds),
     follow(resources.webhooks, 'objects', injectors),
   ];
   return {
     pods,
+    vacancies,
     bridges,
     holds: (nowMs) => new Map(holds.all().flatMap((hold) => (isActive(hold, nowMs) ? [[hold.namespace, hold]] : []))),
     served: () => new Set(injectors.all().map(({ revision }) => revision)),
@@ -45,7 +47,7 @@ export function startCaches({ follow }: Pick<Cluster, 'follow'>): Caches {
   };
 }
 
-function toAll(copies: readonly (PodIndex | CrashedBridges)[]): Sink {
+function toAll(copies: readonly (PodIndex | Vacancies | CrashedBridges)[]): Sink {
   return {
     put: (pod) => {
       for (const each of copies) each.put(pod as IndexedObject);

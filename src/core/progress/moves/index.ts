@@ -7,6 +7,7 @@ export {
   type Pending,
   pendingPods,
   recalledMoves,
+  stopKey,
   withoutTag,
 } from './pending.ts';
 export { type IndexedObject, PodIndex } from './pod-index.ts';
@@ -21,3 +22,4 @@ export {
   type Schedule,
 } from './schedule.ts';
 export { type MoveResult, remedyOf } from './stops.ts';
+export { Vacancies } from './vacancies.ts';

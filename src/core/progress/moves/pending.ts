@@ -31,7 +31,7 @@ export interface Pending {
   readonly uid?: string | undefined;
   /** The controller of the pods' ReplicaSet is not known yet. The pods wait, because that workload may be stopped. */
   readonly isOwnerUnread?: true;
-  /** Names by uid. */
+  /** Names by uid. It is empty while a StatefulSet replaces a pod (`Vacancies`). */
   readonly pods: ReadonlyMap<string, string>;
   readonly from: string;
   readonly to: string;
@@ -43,6 +43,10 @@ export interface Pending {
   readonly hasCrashed?: true;
   /** An upgrade to a higher version. Others lead to a lower version, or to one that is not known. */
   readonly isForward?: true;
+  /** A move to a lower version, for whatever reason. */
+  readonly isBackward?: true;
+  /** `from` is retired, so no hold can name it. */
+  readonly leavesRetired?: true;
   /** For an upgrade at a pace that is a duration: how long new pods keep the old revision after a deploy. */
   readonly remutateAfterMs?: number;
   /** The revision that the label of the namespace gives new pods, as far as is known. */
@@ -138,13 +142,16 @@ function directionOf(
   group: Group,
   target: Target | undefined,
   rules: MoveRules,
-): Pick<Pending, 'isRecalled' | 'isForward' | 'remutateAfterMs'> {
-  if (reason !== 'upgrade')
-    return reason === 'interrupted' && mustLeave(group, target, rules) ? { isRecalled: true } : {};
+): Pick<Pending, 'isRecalled' | 'isForward' | 'isBackward' | 'leavesRetired' | 'remutateAfterMs'> {
   const { fleet } = rules;
+  const back = isLowerVersion(target?.revision ?? '', group.revision, fleet) ? ({ isBackward: true } as const) : {};
+  if (reason !== 'upgrade')
+    return reason === 'interrupted' && mustLeave(group, target, rules) ? { ...back, isRecalled: true } : back;
   const afterMs =
     typeof fleet.mover.pace === 'number' ? remutateAfterMs(fleet, target?.bucket ?? '', group.revision) : 0;
   return {
+    ...back,
+    ...(fleet.revisions?.get(group.revision)?.retired === true && { leavesRetired: true }),
     ...(isLowerVersion(group.revision, target?.revision ?? '', fleet) && { isForward: true }),
     ...(afterMs > 0 && { remutateAfterMs: afterMs }),
   };

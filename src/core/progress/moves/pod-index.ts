@@ -48,13 +48,9 @@ export class PodIndex {
     this.remove(metadata.uid);
     const revision = proxyRevision(metadata);
     if (revision === undefined) return;
-    const shared = sharedMetadata(metadata, revision);
-    const key = JSON.stringify(shared);
-    const group = this.#groups.get(key) ?? {
-      metadata: shared,
-      revision: limitName(revisionName(revision)),
-      names: new Map(),
-    };
+    const empty = replicasLike(metadata, revision);
+    const key = JSON.stringify(empty.metadata);
+    const group = this.#groups.get(key) ?? empty;
     group.names.set(metadata.uid, metadata.name);
     this.#groups.set(key, group);
     this.#groupOfUid.set(metadata.uid, group);
@@ -75,6 +71,15 @@ export class PodIndex {
     for (const { metadata, names } of this.#groups.values())
       for (const [uid, name] of names) yield { metadata: { uid, name, ...metadata } };
   }
+}
+
+/** A group without pods. */
+export function replicasLike(metadata: IndexedObject['metadata'], revision: string): Replicas {
+  return {
+    metadata: sharedMetadata(metadata, revision),
+    revision: limitName(revisionName(revision)),
+    names: new Map(),
+  };
 }
 
 function sharedMetadata(metadata: IndexedObject['metadata'], revision: string): Replicas['metadata'] {

@@ -27,6 +27,7 @@ import {
   pendingPods,
   recalledMoves,
   stuckGroups,
+  Vacancies,
 } from './index.ts';
 
 const [older, newer] = ['1-25-2', '1-26-0'];
@@ -40,6 +41,7 @@ const frozen = [{ fromMs: 0, toMs: startMs + 100 * dayMs }];
 /** A pod is named `namespace/workload/replica`. The namespace `held` has a hold, and `staging` is not in production. */
 class Cluster {
   readonly index = new PodIndex();
+  readonly vacancies = new Vacancies(() => this.nowMs);
   nowMs = startMs;
   schedule = firstSchedule(undefined, startMs - dayMs);
   wanted = newer;
@@ -58,15 +60,17 @@ class Cluster {
     for (const pod of pods) this.put(pod, revision);
   }
 
-  put(uid: string, revision: string, more: Labels = {}): void {
+  put(uid: string, revision: string, more: Labels = {}, ending = {}): void {
     const [namespace = '', name = ''] = uid.split('/');
     const annotations = { [injectionStatusKey]: JSON.stringify({ revision }), ...more };
     const ownerReferences = name === '' ? [] : [{ kind: 'StatefulSet', name, controller: true }];
-    this.index.put({ metadata: { uid, name: uid, namespace, annotations, ownerReferences } });
+    for (const copy of [this.index, this.vacancies])
+      copy.put({ metadata: { uid, name: uid, namespace, annotations, ownerReferences, ...ending } });
   }
 
   get pending() {
-    return pendingPods(this.index.groups(), this.rules, undefined, this.crashed).map((each) => ({
+    const groups = [...this.index.groups(), ...this.vacancies.groups()];
+    return pendingPods(groups, this.rules, undefined, this.crashed).map((each) => ({
       ...each,
       labelled: this.labelled,
     }));
@@ -244,6 +248,50 @@ for (const [where, pods] of [
     cluster.wanted = older;
     assert.deepEqual([cluster.pass(), cluster.schedule.stops], [[first], []]);
   });
+
+for (const [next, afterMs, expected] of [
+  [older, 59_000, [older]],
+  [older, 60_000, []],
+  [newer, 2000, []],
+] as const)
+  test(`a StatefulSet whose next pod has ${next} after ${afterMs} ms has ${expected.length} failures`, () => {
+    const cluster = new Cluster({}, ['a/w/0']);
+    const froms = () => cluster.schedule.stops.map(({ from }) => from);
+    cluster.pass();
+    cluster.end(failed);
+    cluster.put('a/w/0', older, { [moverKey]: 'moving' }, { deletionTimestamp: '2027-01-04T01:00:00Z' });
+    assert.deepEqual([cluster.pass(3_600_000), froms()], [[], [older]]);
+    for (const copy of [cluster.index, cluster.vacancies]) copy.remove('a/w/0');
+    assert.deepEqual(cluster.pass(afterMs), []);
+    cluster.put('a/w/0', next);
+    cluster.pass();
+    assert.deepEqual(froms(), expected);
+  });
+
+const withRevisions = ({ rules }: Cluster, revisions: Record<string, object>): MoveRules => {
+  const listed = Object.entries(revisions).map(([name, more]) => [name, { name, retired: false, ...more }] as const);
+  return { ...rules, fleet: { ...rules.fleet, revisions: new Map(listed) } };
+};
+
+test('the remedy of a failure does not advise a hold on a retired revision', () => {
+  const cluster = new Cluster({}, ['a/w/0']);
+  cluster.rules = withRevisions(cluster, { [older]: { retired: true } });
+  cluster.pass();
+  cluster.end(failed);
+  assert.equal(cluster.schedule.stops[0]?.remedy, `push it. New pods get ${newer}, because ${older} is retired`);
+});
+
+test('a Job that fails on the way back stops nothing, also if only fairway.yml has the versions', () => {
+  const cluster = new Cluster({ pace: 1 }, ['a/w/0'], 'canary');
+  cluster.wanted = 'stable';
+  cluster.rules = withRevisions(cluster, {
+    canary: { proxyImage: 'proxyv2:1.26.0' },
+    stable: { proxyImage: 'proxyv2:1.25.2' },
+  });
+  assert.deepEqual([...cluster.pass(), ...cluster.pass()], ['a/w/0']);
+  cluster.end({ ...failed, hasEnded: true });
+  assert.deepEqual(cluster.schedule.stops, []);
+});
 
 test('the failures of pods that have ended count for a day, also for the next leader', () => {
   const cluster = new Cluster({}, []);

@@ -1,6 +1,5 @@
 // Which workloads the results of moves stop, and for how long.
 import type { Way } from '../../rollout/fleet/index.ts';
-import { isLowerVersion } from '../../rollout/plan/index.ts';
 import { dayMs } from '../../std/duration.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
@@ -58,7 +57,7 @@ export function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResul
   if (result.kind === 'moved') return others;
   const { namespace, kind, name, to, pod } = move;
   // On the way back, the revision that the pod leaves is the likelier cause.
-  if (result.hasEnded === true && isLowerVersion(to, move.from, undefined)) return stops;
+  if (result.hasEnded === true && move.isBackward) return stops;
   const [message, remedy] = [shortened(`${pod.name}: ${result.because}`), shortened(remedyOf(move, result))];
   const from = result.kind === 'failed' ? validRevisionName(move.from) : undefined;
   const keptUntil = result.hasEnded === true ? formatRfc3339(nowMs + dayMs) : undefined;
@@ -67,8 +66,10 @@ export function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResul
 }
 
 /** Krispr's webhook gives new pods the old revision, unless their template or namespace has the label of the new one. */
-export function remedyOf({ reason, namespace, from, to }: Pending, { kind, remedy }: Unmoved): string {
+export function remedyOf(move: Pending, { kind, remedy }: Unmoved): string {
+  const { reason, namespace, from, to, leavesRetired } = move;
   if (kind !== 'failed' || reason !== 'upgrade') return remedy;
+  if (leavesRetired) return `${remedy}. New pods get ${to}, because ${validRevisionName(from)} is retired`;
   const hold = `fairway hold -n ${namespace} --revision ${validRevisionName(from)} --because REASON`;
   return `${remedy}. New pods may still get ${to}; to prevent that, run in this cluster: ${hold}`;
 }
