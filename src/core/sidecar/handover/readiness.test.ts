@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { trialMs } from './index.ts';
+import { replicaRefusal, trialMs } from './index.ts';
+import { injectedPod } from './testing/pod.ts';
 
 for (const [what, name, readinessProbe, expectedMs] of [
   ['the defaults', 'app', {}, 33_000],
@@ -11,4 +12,22 @@ for (const [what, name, readinessProbe, expectedMs] of [
 ] as const)
   test(`the trial of a pod with ${what} takes ${expectedMs} ms`, () => {
     assert.equal(trialMs({ metadata: { name: 'web' }, spec: { containers: [{ name, readinessProbe }] } }), expectedMs);
+  });
+
+const ownerReferences = [{ kind: 'ReplicaSet', name: 'web', uid: 'u', controller: true }];
+const states = { ready: {}, unready: { conditions: [] }, pending: { phase: 'Pending', conditions: [] } };
+const replica = ([revision, state]: readonly [string, keyof typeof states], index: number) =>
+  injectedPod(revision, { metadata: { name: `web-${index}`, ownerReferences }, status: states[state] });
+
+for (const [others, expected] of [
+  [{ new: ['unready'], old: ['ready'] }, 'web-1 was created with new and is not ready'],
+  [{ new: ['unready', 'ready'] }, undefined],
+  [{ new: ['pending'] }, undefined],
+  [{ old: ['unready'] }, undefined],
+] as const)
+  test(`beside the replicas ${JSON.stringify(others)}, a pod ${expected ? 'stays' : 'moves'}`, () => {
+    const pods = Object.entries<readonly (keyof typeof states)[]>(others)
+      .flatMap(([revision, some]) => some.map((state) => [revision, state] as const))
+      .map((each, index) => replica(each, index + 1));
+    assert.equal(replicaRefusal(replica(['old', 'ready'], 0), 'new', pods)?.because, expected);
   });

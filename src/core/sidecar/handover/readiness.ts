@@ -38,19 +38,29 @@ export function trialMs({ spec }: Pod): number {
   return Math.min(longestMs, longestTrialMs);
 }
 
-/** An application can also fail after its trial. So the next pod looks at the replicas that have moved before. */
+/**
+ * An application can also fail after its trial. So the next pod looks at the replicas that have moved before.
+ * A replica that was created with the revision may just be starting, so it counts only while no replica is ready with it.
+ */
 export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[]): Refusal | undefined {
+  const { name } = pod.metadata;
   const owner = controllerKey(pod.metadata);
-  const unready = pods.find((each) => {
-    if (owner === undefined || controllerKey(each.metadata) !== owner || isPodReady(each) || isOver(each)) return false;
-    return hasMovedTo(each, revision) && each.metadata.name !== pod.metadata.name;
-  });
-  return (
-    unready && {
-      because: `${unready.metadata.name} has moved to ${revision} and is not ready`,
-      hint: 'find the cause with `kubectl describe pod`; if it is the new revision, go back',
-    }
+  if (owner === undefined) return undefined;
+  const others = pods.filter(
+    (each) => controllerKey(each.metadata) === owner && each.metadata.name !== name && !isOver(each),
   );
+  const moved = others.filter((each) => hasMovedTo(each, revision));
+  const created = others.filter((each) => runsAsCreatedWith(each, revision));
+  const hint = 'find the cause with `kubectl describe pod`; if it is the new revision, go back';
+  const unready = moved.find((each) => !isPodReady(each));
+  if (unready) return { because: `${unready.metadata.name} has moved to ${revision} and is not ready`, hint };
+  const [first] = moved.length > 0 || created.some(isPodReady) ? [] : created;
+  return first && { because: `${first.metadata.name} was created with ${revision} and is not ready`, hint };
+}
+
+function runsAsCreatedWith(pod: Pod, revision: string): boolean {
+  const hasOwnProxy = recordOf(pod) === undefined && !hasRunningBridge(pod);
+  return hasOwnProxy && pod.status?.phase === 'Running' && injectedRevision(pod.metadata) === revision;
 }
 
 /**
