@@ -46,13 +46,14 @@ test('the remedy for held pods is the end of the hold', () => {
 });
 
 test('after a failed move, the remedy is not to move or replace the pods', () => {
-  const stop = { namespace: 'shop', kind: 'Deployment', name: 'a', to: newer, message: '', remedy: '' };
-  const after = (because: Stop['because']) =>
+  const stop = { namespace: 'shop', kind: 'Deployment', name: 'a', message: '', remedy: '' };
+  const after = (because: Stop['because'], to = newer) =>
     remedy(
       { running: { [older]: 1 } },
-      { mover: { seenAt: '', isPaused: false, waves: [], stops: [{ ...stop, because }] } },
+      { mover: { seenAt: '', isPaused: false, waves: [], stops: [{ ...stop, because, to }] } },
     );
   assert.match(after('move-failed'), /^its move has failed/);
+  assert.match(after('move-failed', '1-27-0'), /^fairway move/);
   assert.match(after('move-refused'), /^fairway move/);
 });
 

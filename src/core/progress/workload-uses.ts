@@ -1,6 +1,6 @@
 // The workloads that still use a revision, each with its most urgent reason.
 import { releaseCommand } from '../rollout/hold/index.ts';
-import { type InventoryWorkload, workloadKey } from '../rollout/inventory/index.ts';
+import { type InventoryWorkload, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
 import { unreachedHint } from '../rollout/reach/index.ts';
 import { pluralize } from '../std/pluralize.ts';
 import { adoptHint, revisionKey } from '../workload/index.ts';
@@ -30,9 +30,7 @@ const byHand = `change the label ${revisionKey} of its template yourself, becaus
 export function workloadUses(revision: string, cluster: ClusterState): readonly (Reason & { readonly by: string })[] {
   const [holds, resolve] = [effectiveHolds(cluster), resolverOf(cluster)];
   const services = istiodServices(revision, cluster);
-  const failed = new Set(
-    cluster.mover?.stops.filter((stop) => isFailure(stop) && stop.to !== revision).map(workloadKey),
-  );
+  const failed = failedWorkloads(cluster, resolve);
   return cluster.inventory.workloads.flatMap((workload) => {
     const isHeld = holds.get(workload.namespace)?.revision === revision;
     const isSkipped = workload.revision === revision && resolve(workload.namespace).kind === 'outside';
@@ -42,6 +40,18 @@ export function workloadUses(revision: string, cluster: ClusterState): readonly 
       addressUse(workload, services);
     return use === undefined ? [] : [{ by: workloadKey(workload), ...use }];
   });
+}
+
+/** Those that the mover could not move to the revision that rollouts.yml names now, by `workloadKey`. */
+function failedWorkloads(
+  { mover, inventory }: ClusterState,
+  resolve: ReturnType<typeof resolverOf>,
+): ReadonlySet<string> {
+  const failures = mover?.stops.filter(isFailure).filter(({ namespace, to }) => {
+    const assignment = resolve(namespace);
+    return assignment.kind === 'assigned' && resolveTag(assignment.revision, inventory.revisions) === to;
+  });
+  return new Set(failures?.map(workloadKey));
 }
 
 /** Running pods first, because they fail at once without their control plane. */

@@ -259,7 +259,13 @@ for (const [next, afterMs, expected] of [
     const froms = () => cluster.schedule.stops.map(({ from }) => from);
     cluster.pass();
     cluster.end(failed);
-    cluster.put('a/w/0', older, { [moverKey]: 'moving' }, { deletionTimestamp: '2027-01-04T01:00:00Z' });
+    const record = JSON.stringify({ revision: newer, call: 'c', from: { revision: older } });
+    cluster.put(
+      'a/w/0',
+      older,
+      { [moverKey]: 'bridged', [movedProxyKey]: record },
+      { deletionTimestamp: '2027-01-04T01:00:00Z' },
+    );
     assert.deepEqual([cluster.pass(3_600_000), froms()], [[], [older]]);
     for (const copy of [cluster.index, cluster.vacancies]) copy.remove('a/w/0');
     assert.deepEqual(cluster.pass(afterMs), []);
