@@ -242,6 +242,54 @@ for (const passes of [0, 1])
     assert.equal(count, 2);
   });
 
+for (const how of ['unhealthy', 'crashing'])
+  test(`auto-healing does not hide machines that are ${how} only after their update has ended`, async () => {
+    const simulation = new Simulation(4);
+    simulation.hasFaults = false;
+    const fresh = simulation.vms[0]?.tags;
+    let [nowMs, count] = [0, 0];
+    const failing = new Set<string>();
+    const usual = simulation.context(async (perform) => perform());
+    const readReport: PassContext['readReport'] = async (id) => {
+      const report = await usual.readReport(id);
+      return report && { ...report, crashes: how === 'crashing' && failing.has(id) ? 2 : undefined };
+    };
+    const memory = { rejected: new Set<string>() };
+    for (let i = 0; i < 40; i++, nowMs += 60_000) {
+      await runPass({ ...usual, readReport, nowMs: () => nowMs }, new AbortController().signal, memory);
+      for (const vm of simulation.vms) {
+        if (failing.has(vm.id)) Object.assign(vm, { id: `new-${++count}`, address: `new-${count}`, tags: fresh });
+        if (vm.serving === '1-2' && vm.tags[tagKeys.updating] === '') failing.add(vm.id);
+        vm.serving = vm.tags[tagKeys.revision] ?? '';
+        vm.isHealthy = how === 'crashing' || !failing.has(vm.id);
+      }
+    }
+    assert.ok(count === 2 || count === 3, `${count} machines`);
+  });
+
+test('machines that are replaced after their group has finished do not count', async () => {
+  const simulation = new Simulation(4);
+  simulation.hasFaults = false;
+  const fresh = simulation.vms[0]?.tags;
+  let nowMs = 0;
+  const context = { ...simulation.context(async (perform) => perform()), nowMs: () => nowMs };
+  const memory = { rejected: new Set<string>() };
+  const passes = async (count: number): Promise<void> => {
+    for (let i = 0; i < count; i++, nowMs += 60_000) {
+      await runPass(context, new AbortController().signal, memory);
+      for (const vm of simulation.vms) vm.serving = vm.tags[tagKeys.revision] ?? '';
+    }
+  };
+  await passes(20);
+  for (const vm of simulation.vms) vm.isHealthy = false;
+  for (const vm of simulation.vms) {
+    Object.assign(vm, { id: `${vm.id}+`, address: `${vm.id}+`, tags: fresh, serving: '1-1', isHealthy: true });
+    await passes(1);
+  }
+  await passes(20);
+  assert.deepEqual(new Set(simulation.vms.map(({ serving }) => serving)), new Set(['1-2']));
+});
+
 test('a list without the newest tags does not make machines count as removed', async () => {
   const context = new Simulation(9).context(async (perform) => perform());
   const stale = await context.cloud.list();

@@ -15,6 +15,7 @@ import {
   type Machine,
   revisionOf,
   rollbackTest,
+  servedRevision,
   updateOf,
   updateStartOf,
 } from './machine.ts';
@@ -91,7 +92,7 @@ function upgradeTest(group: Group): (machine: Machine) => boolean {
   const isLaunching = removedIn(group, 'upgrade').length > 0 ? isAsLaunched : mayBeLaunching;
   return (machine) => {
     // A launch template can have the tag of a revision that was removed since. Such a machine does not wait for its turn.
-    if (!machine.isHealthy && !isInstalled(revisionOf(machine))) return true;
+    if (!machine.isHealthy && !isInstalled(revisionOf(machine) || servedRevision(machine))) return true;
     return isDue(machine) && !isStarting(machine, nowMs) && !(awaitsProof && isLaunching(machine));
   };
 }

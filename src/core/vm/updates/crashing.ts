@@ -1,7 +1,15 @@
 // Finds machines whose proxy keeps crashing after an upgrade. Their WorkloadEntries look healthy between the crashes.
 import { dayMs } from '../../std/duration.ts';
 import { rolloutStartMs, sortMachines, type UpdateRules } from './decide.ts';
-import { type CloudMachine, groupOf, isUpdating, type Machine, revisionOf, tagKeys, targetFor } from './machine.ts';
+import {
+  type CloudMachine,
+  groupOf,
+  isUpdating,
+  isUpgradedTo,
+  type Machine,
+  revisionOf,
+  targetFor,
+} from './machine.ts';
 
 const watchedPerGroup = 10;
 const rememberedMs = 60 * 60_000;
@@ -45,9 +53,4 @@ export function markCrashing(observed: readonly Machine[], rules: UpdateRules, n
 function hasCrashed(machine: Machine): boolean {
   const { serving, crashes = 0 } = machine.report ?? {};
   return serving === revisionOf(machine) && crashes >= 2;
-}
-
-/** Whether the mover has given the machine this revision, and not in a rollback. */
-function isUpgradedTo(target: string | undefined, machine: CloudMachine): boolean {
-  return revisionOf(machine) === target && (machine.tags[tagKeys.previous] ?? '') !== '';
 }

@@ -33,6 +33,7 @@ const states = {
   noGroup: { tags: { ...tagged('1-1'), [tagKeys.group]: 'shop' } },
   noCluster: { isHealthy: false, tags: { ...tagged('1-3'), [tagKeys.cluster]: '' } },
   booted: { isHealthy: false, tags: tagged('') },
+  untagged: { isHealthy: false, tags: tagged(''), report: { isIdle: true, serving: '1-1' } },
   running: { tags: tagged('1-2', 1), report: { isIdle: false } },
   offline: { tags: tagged('1-2', 1), report: { isIdle: false, downloadError: 'HTTP 503' } },
   misnamed: { report: { isIdle: false, serving: '1-0', downloadError: 'HTTP 404' } },
@@ -183,6 +184,8 @@ const cases: readonly (readonly [
     'machine-stuck,machine-stuck',
   ],
   ['zones take turns', ['running', 'old', 'old', 'elsewhere'], limit(2), '3', ''],
+  ['machines without tags keep their proxies within the limit', ['untagged', 'untagged'], {}, '0', 'group-limit'],
+  ['in a freeze, a machine without tags keeps its proxy', ['untagged'], frozen, '', ''],
   ['in a freeze only a new machine gets a revision', ['old', 'booted', 'old'], { ...limit(2), ...frozen }, '1', ''],
   [
     'a rollback waits neither for a freeze nor for unhealthy machines',

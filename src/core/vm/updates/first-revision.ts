@@ -43,7 +43,9 @@ export function mayBeLaunching(machine: Machine): boolean {
   return isAsLaunched(machine) && (serving ?? failed ?? downloadError) === undefined;
 }
 
-export const isNew = (machine: Machine): boolean => revisionOf(machine) === '' && !machine.isHealthy;
+/** A machine can lose its tags and keep its proxy. */
+export const isNew = (machine: Machine): boolean =>
+  revisionOf(machine) === '' && !machine.isHealthy && machine.report?.serving === undefined;
 
 /** Whether it has a revision, but no proxy yet. Its upgrade waits until it has one. */
 export function isStarting(machine: Machine, nowMs: number): boolean {

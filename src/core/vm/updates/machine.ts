@@ -178,3 +178,8 @@ export function parseReport(text: string): HostReport | undefined {
   const crashes = typeof data['crashes'] === 'number' ? data['crashes'] : undefined;
   return { isIdle, ...withoutUndefined({ serving, joined, pinned, failed, crashes, downloadError }) };
 }
+
+/** Whether the mover has given the machine this revision, and not in a rollback. */
+export function isUpgradedTo(target: string | undefined, machine: CloudMachine): boolean {
+  return revisionOf(machine) === target && (machine.tags[tagKeys.previous] ?? '') !== '';
+}

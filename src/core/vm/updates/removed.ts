@@ -4,6 +4,7 @@ import {
   groupOf,
   isChanging,
   isUpdating,
+  isUpgradedTo,
   type Machine,
   revisionOf,
   tagKeys,
@@ -15,6 +16,8 @@ import {
 export interface BrokenMachines {
   readonly present: readonly Machine[];
   readonly removed: readonly Machine[];
+  /** The groups in which all machines have had the revision, by `rolloutKey`. Later losses are ordinary replacements. */
+  readonly finished?: ReadonlySet<string>;
   /** The last pass has begun their upgrades. */
   readonly begun?: readonly Machine[];
 }
@@ -23,14 +26,10 @@ export interface BrokenMachines {
 export function rememberBroken(
   last: BrokenMachines | undefined,
   machines: readonly Machine[],
-  targetOf: (namespace: string) => string | undefined,
+  targetOf: TargetOf,
 ): BrokenMachines {
-  const isCounted = (machine: Machine): boolean => {
-    // A healthy machine can break and be removed before the next pass. It counts only in an upgrade, because a rollback must go on.
-    const isSuspect = machine.isHealthy && isChanging(machine) && !updateStartOf(machine).isRollback;
-    const target = machine.isHealthy && !isSuspect ? undefined : targetFor(machine, targetOf);
-    return target !== undefined && isBroken({ ...machine, isHealthy: false }, { target });
-  };
+  const finished = finishedGroups(machines, targetOf, last?.finished);
+  const isCounted = brokenTest(targetOf, finished);
   // Compute Engine creates a machine again with the same name, but without the mover's tags.
   const kept = new Set(machines.filter(({ tags }) => tagKeys.updating in tags).map(({ id }) => id));
   // A list of EC2 can lack tags that were just set.
@@ -38,7 +37,31 @@ export function rememberBroken(
   const { present = [], begun = [] } = last ?? {};
   const gone = [...present.filter(({ id }) => !kept.has(id)), ...begun.filter(({ id }) => !listed.has(id))];
   const byUpdate = new Map([...(last?.removed ?? []), ...gone].map((each) => [updateKey(each), each]));
-  return { present: machines.filter(isCounted), removed: [...byUpdate.values()].filter(isCounted) };
+  return { present: machines.filter(isCounted), removed: [...byUpdate.values()].filter(isCounted), finished };
+}
+
+type TargetOf = (namespace: string) => string | undefined;
+
+const rolloutKey = (machine: Machine, targetOf: TargetOf): string =>
+  `${groupOf(machine)} ${targetFor(machine, targetOf)}`;
+
+function finishedGroups(machines: readonly Machine[], targetOf: TargetOf, before?: ReadonlySet<string>) {
+  const hasArrived = (each: Machine): boolean => revisionOf(each) === targetFor(each, targetOf);
+  const groups = Map.groupBy(machines, (each) => rolloutKey(each, targetOf));
+  return new Set(groups.entries().flatMap(([key, all]) => (before?.has(key) || all.every(hasArrived) ? [key] : [])));
+}
+
+function brokenTest(targetOf: TargetOf, finished: ReadonlySet<string>) {
+  return (machine: Machine): boolean => {
+    const target = targetFor(machine, targetOf);
+    if (target === undefined) return false;
+    const isDown = !machine.isHealthy || machine.isCrashing === true;
+    if (!isUpdating(machine))
+      return isDown && isUpgradedTo(target, machine) && !finished.has(rolloutKey(machine, targetOf));
+    // A healthy machine can break and be removed before the next pass. It counts only in an upgrade, because a rollback must go on.
+    const isSuspect = isChanging(machine) && !updateStartOf(machine).isRollback;
+    return (!machine.isHealthy || isSuspect) && isBroken({ ...machine, isHealthy: false }, { target });
+  };
 }
 
 const updateKey = ({ id, tags }: Machine): string => `${id} ${tags[tagKeys.updating]}`;
@@ -55,7 +78,8 @@ export function removedIn(group: Group, kind: 'upgrade' | 'rollback'): readonly 
   const own = removed.filter(
     (each) => groupOf(each) === name && updateStartOf(each).isRollback === (kind === 'rollback'),
   );
-  const hasWorked = (each: Machine): boolean => each.isHealthy && !isUpdating(each) && revisionOf(each) === target;
+  const hasWorked = (each: Machine): boolean =>
+    each.isHealthy && each.isCrashing !== true && !isUpdating(each) && revisionOf(each) === target;
   // A rollback is urgent, so it goes on if only the machines of its first step are lost, and the next step leaves a healthy one.
   const mayGoOn = kind === 'rollback' && machines.filter(({ isHealthy }) => isHealthy).length > limitOf(group);
   const isOneStep = new Set(own.map((each) => updateStartOf(each).atMs)).size === 1;
