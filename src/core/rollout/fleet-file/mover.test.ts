@@ -42,6 +42,7 @@ const mistakes = [
   ['machines: {maxUnavailable: 0%}', /from 1 on/],
   ['windows: [{from: "9", to: "10:00"}]', /expected a time/],
   ['windows: [{from: "09:00", to: "10:00", timeZone: Berlin}]', /time zone/],
+  ['windows: [{from: "09:00", to: "10:00", timeZone: BST}]', /time zone/],
   ['freezes: [{from: 2026-12-24, to: 2026-01-02}]', /ends before/],
   ['freezes: [{from: 2026-02-30, to: 2026-03-05}]', /expected a date/],
 ] as const;

@@ -62,6 +62,8 @@ function isInWindow({ days, from, to, timeZone }: UpdateWindow, nowMs: number): 
 
 /** Whether IANA's database has the name. */
 export function isTimeZone(name: string): boolean {
+  // Intl accepts further abbreviations, with surprising meanings: BST is Bangladesh.
+  if (/^(?!CET|EET|EST|GMT|HST|MET|MST|PRC|ROC|ROK|UCT|UTC|WET)[a-z]{3}$/i.test(name)) return false;
   try {
     readClock(name, 0);
     return true;
