@@ -30,7 +30,7 @@ export interface Stop {
   readonly namespace: string;
   readonly kind: string;
   readonly name: string;
-  /** The revision that the pod had before a failure. It can equal `to` if the move was interrupted. It is removed when no pod of the workload waits. */
+  /** The revision that the pod had before a failure. It equals `to` if the pod does not record that. It is removed when no pod of the workload waits. */
   readonly from?: string | undefined;
   readonly to: string;
   readonly because: 'move-failed' | 'move-refused';

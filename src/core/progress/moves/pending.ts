@@ -1,11 +1,12 @@
 // The pods that the mover still has to move.
-import { type Fleet, remutateAfterMs } from '../../rollout/fleet/index.ts';
+import type { Fleet } from '../../rollout/fleet/index.ts';
 import { workloadKey } from '../../rollout/inventory/index.ts';
 import { isLowerVersion } from '../../rollout/plan/index.ts';
 import { hasUnfinishedCall, leftRevision, startKey } from '../../sidecar/handover/index.ts';
 import { injectionStatusKey, moverKey, replacedKey, topControllers } from '../../workload/index.ts';
 import { plannedRevision } from '../replace/index.ts';
 import type { Replicas } from './pod-index.ts';
+import { type Route, routeOf } from './route.ts';
 
 interface Target {
   readonly revision: string;
@@ -24,7 +25,7 @@ export interface MoveRules {
 export const reasons = ['crashed', 'interrupted', 'held', 'rollback', 'upgrade', 'bridged'] as const;
 
 /** Pods of one workload that move in the same way. `kind`, `name` and `uid` are the workload's. */
-export interface Pending {
+export interface Pending extends Route {
   readonly namespace: string;
   readonly kind: string;
   readonly name: string;
@@ -33,22 +34,12 @@ export interface Pending {
   readonly isOwnerUnread?: true;
   /** Names by uid. It is empty while a StatefulSet replaces a pod (`Vacancies`). */
   readonly pods: ReadonlyMap<string, string>;
-  readonly from: string;
-  readonly to: string;
-  readonly bucket: string;
   readonly reason: (typeof reasons)[number];
   /** The pod is in the middle of a move, but a hold or a rollback now wants another revision. */
   readonly isRecalled?: true;
+  readonly isHeld?: true;
   /** No proxy serves the pod, because its bridge has ended. Its move may also be interrupted. */
   readonly hasCrashed?: true;
-  /** An upgrade to a higher version. Others lead to a lower version, or to one that is not known. */
-  readonly isForward?: true;
-  /** A move to a lower version, for whatever reason. */
-  readonly isBackward?: true;
-  /** `from` is retired, so no hold can name it. */
-  readonly leavesRetired?: true;
-  /** For an upgrade at a pace that is a duration: how long new pods keep the old revision after a deploy. */
-  readonly remutateAfterMs?: number;
   /** The revision that the label of the namespace gives new pods, as far as is known. */
   readonly labelled?: string | undefined;
 }
@@ -72,25 +63,22 @@ export function pendingPods(
 ): readonly Pending[] {
   const pending: Pending[] = [];
   for (const group of splitCrashed(groups, crashed)) {
-    const { metadata, names, revision: from } = group;
+    const { metadata, names } = group;
     const target = withoutTag(rules.targetOf(metadata.namespace), tags);
     const reason = reasonOf(group, target, rules.fleet);
     if (reason === undefined) continue;
-    const { revision: to = from, bucket = '' } = target ?? {};
-    const more = { ...directionOf(reason, group, target, rules), ...(group.hasCrashed && crashedMark) };
+    const more = { ...routeOf(group, target, reason, rules.fleet), ...urgencyOf(reason, group, target, rules) };
     // A pod without an owner is a workload of its own.
     const parts = metadata.ownerReferences?.length === 0 ? Array.from(names, (pod) => new Map([pod])) : [names];
     for (const pods of parts) {
       const [[podUid, podName] = ['', '']] = pods;
       const controller = controllerOf({ metadata: { name: podName, ...metadata } });
       const { kind, name = '', uid = kind === 'Pod' ? podUid : undefined } = controller;
-      pending.push({ namespace: metadata.namespace, kind, name, uid, pods, from, to, bucket, reason, ...more });
+      pending.push({ namespace: metadata.namespace, kind, name, uid, pods, reason, ...more });
     }
   }
   return pending;
 }
-
-const crashedMark = { hasCrashed: true } as const;
 
 type Uids = ReadonlySet<string>;
 
@@ -137,23 +125,16 @@ function reasonToTakeOver(metadata: Replicas['metadata'], target: Target, fleet:
   return reason === 'upgrade' ? undefined : reason;
 }
 
-function directionOf(
+function urgencyOf(
   reason: Pending['reason'],
   group: Group,
   target: Target | undefined,
   rules: MoveRules,
-): Pick<Pending, 'isRecalled' | 'isForward' | 'isBackward' | 'leavesRetired' | 'remutateAfterMs'> {
-  const { fleet } = rules;
-  const back = isLowerVersion(target?.revision ?? '', group.revision, fleet) ? ({ isBackward: true } as const) : {};
-  if (reason !== 'upgrade')
-    return reason === 'interrupted' && mustLeave(group, target, rules) ? { ...back, isRecalled: true } : back;
-  const afterMs =
-    typeof fleet.mover.pace === 'number' ? remutateAfterMs(fleet, target?.bucket ?? '', group.revision) : 0;
+): Pick<Pending, 'isRecalled' | 'isHeld' | 'hasCrashed'> {
   return {
-    ...back,
-    ...(fleet.revisions?.get(group.revision)?.retired === true && { leavesRetired: true }),
-    ...(isLowerVersion(group.revision, target?.revision ?? '', fleet) && { isForward: true }),
-    ...(afterMs > 0 && { remutateAfterMs: afterMs }),
+    ...(reason === 'interrupted' && mustLeave(group, target, rules) && { isRecalled: true }),
+    ...(target?.isHeld && { isHeld: true }),
+    ...(group.hasCrashed && { hasCrashed: true }),
   };
 }
 

@@ -1,5 +1,5 @@
 // The running pods with a proxy, in little memory: replicas differ only in their names, so they share all other metadata.
-import { leftRevision, startKey } from '../../sidecar/handover/index.ts';
+import { startKey } from '../../sidecar/handover/index.ts';
 import {
   type Controller,
   gatewayNameKey,
@@ -14,6 +14,7 @@ import {
   ownerOf,
   proxyRevision,
   replacedKey,
+  revisionBeforeMove,
   revisionKey,
   revisionName,
 } from '../../workload/index.ts';
@@ -88,7 +89,7 @@ function sharedMetadata(metadata: IndexedObject['metadata'], revision: string): 
   const annotations = pick(metadata.annotations, [revisionKey, injectKey, moverKey, replacedKey, startKey]);
   if (injected !== undefined)
     annotations[injectionStatusKey] = JSON.stringify({ revision: injected.slice(0, longest) });
-  const left = leftRevision({ metadata })?.slice(0, longest);
+  const left = revisionBeforeMove(metadata)?.slice(0, longest);
   const call = left === undefined ? undefined : { call: 'any', previous: { revision: left } };
   if (injected !== revision || call !== undefined)
     annotations[movedProxyKey] = JSON.stringify({ revision: revision.slice(0, longest), ...call });

@@ -274,6 +274,17 @@ for (const [next, afterMs, expected] of [
     assert.deepEqual(froms(), expected);
   });
 
+test('the failure of an interrupted upgrade names the revision before it', () => {
+  const cluster = new Cluster({}, []);
+  const record = JSON.stringify({ revision: newer, call: 'c', from: { revision: older } });
+  cluster.put('a/w/0', older, { [moverKey]: 'moving', [movedProxyKey]: record });
+  cluster.pass();
+  cluster.end(failed);
+  const [stop] = cluster.schedule.stops;
+  assert.deepEqual([stop?.from, stop?.to], [older, newer]);
+  assert.match(stop?.remedy ?? '', /fairway hold -n a --revision 1-25-2/);
+});
+
 const withRevisions = ({ rules }: Cluster, revisions: Record<string, object>): MoveRules => {
   const listed = Object.entries(revisions).map(([name, more]) => [name, { name, retired: false, ...more }] as const);
   return { ...rules, fleet: { ...rules.fleet, revisions: new Map(listed) } };

@@ -66,12 +66,18 @@ export function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResul
 }
 
 /** Krispr's webhook gives new pods the old revision, unless their template or namespace has the label of the new one. */
-export function remedyOf(move: Pending, { kind, remedy }: Unmoved): string {
-  const { reason, namespace, from, to, leavesRetired } = move;
-  if (kind !== 'failed' || reason !== 'upgrade') return remedy;
+export function remedyOf(move: Pending, { kind, remedy, to: earlier }: Unmoved): string {
+  const { namespace, from, to, leavesRetired } = move;
+  // With `earlier`, the move that has failed led to another revision.
+  if (kind !== 'failed' || earlier !== undefined || !isUpgrade(move)) return remedy;
   if (leavesRetired) return `${remedy}. New pods get ${to}, because ${validRevisionName(from)} is retired`;
   const hold = `fairway hold -n ${namespace} --revision ${validRevisionName(from)} --because REASON`;
   return `${remedy}. New pods may still get ${to}; to prevent that, run in this cluster: ${hold}`;
+}
+
+/** Also one that has begun earlier. */
+function isUpgrade({ reason, from, to, isHeld, isBackward }: Pending): boolean {
+  return reason === 'upgrade' || (from !== to && !isHeld && !isBackward);
 }
 
 type Unmoved = Extract<MoveResult, { readonly remedy: string }>;
