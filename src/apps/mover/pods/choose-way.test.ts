@@ -126,6 +126,17 @@ test('if both ways are refused, the remedy does not advise to add one of them', 
   assert.doesNotMatch(choice.remedy, /add in-place/);
 });
 
+test('if the first way lacks a right, the second one is tried', async () => {
+  const { pod, context } = replaceable(injected('c', '1.27.0'));
+  const send = async (request: ClusterRequest) =>
+    request.path.includes('/replicasets')
+      ? { status: 403, body: { message: 'forbidden' } }
+      : await context.cluster.send(request);
+  const both = { ...context, cluster: { ...context.cluster, send }, readMetrics: async () => new Map() };
+  const choice = await chooseWay(both, pod, { namespace: 'shop', to: 'b', ways: ['replace', 'in-place'] });
+  assert.match('because' in choice ? choice.because : '', /forbidden.*; in-place: /);
+});
+
 /** Returns the chosen way, or the reason for the refusal. */
 async function chooseInPlace(
   pod: ReturnType<typeof injectedPod>,

@@ -2,13 +2,14 @@
 import type { MoveResult } from '../../../core/progress/moves/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
 import { isPodReady, type Pod, proxyOf, type Refusal, recordOf } from '../../../core/sidecar/handover/index.ts';
-import type { Problem } from '../../../core/std/errors.ts';
+import { type Problem, UsageError } from '../../../core/std/errors.ts';
 import { withoutForeign } from '../../../core/workload/index.ts';
 import { lostObjects } from '../lost-objects.ts';
 import type { PodMove } from '../move-context.ts';
 import type { Access } from '../pod-client.ts';
 import { preparePod, type Wanted } from '../prepare.ts';
 import { readReplicaRefusal } from '../readiness.ts';
+import { withWayOut } from '../refusals.ts';
 import { replaceRefusal, youngLabel } from '../replace-pod.ts';
 
 export interface WayContext extends Access {
@@ -111,7 +112,13 @@ async function tryReplace(context: WayContext, pod: Pod, request: Request): Prom
   const checkNewPod = (created: Pod) => lossRefusal(context, { pod, created }, request);
   const { remutateAfterMs } = request;
   const young = remutateAfterMs === undefined ? undefined : { remutateAfterMs, nowMs: context.nowMs() };
-  const refusal = await replaceRefusal(context.cluster, pod, { ...request, young, checkNewPod });
+  const refusal = await replaceRefusal(context.cluster, pod, { ...request, young, checkNewPod }).catch(
+    (error: unknown) => {
+      // The next way may need other rights.
+      if (error instanceof UsageError) return withWayOut(error.message);
+      throw error;
+    },
+  );
   if (refusal === youngLabel) return { kind: 'later', because: refusal.because };
   return refusal === undefined ? { kind: 'replace' } : refused('replace', refusal);
 }
