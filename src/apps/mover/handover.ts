@@ -19,7 +19,7 @@ import {
   trialMarks,
 } from '../../core/sidecar/handover/index.ts';
 import { Claim } from './claim.ts';
-import { type MoveContext, type Outcome, outcomeOfEnd, type PodMove } from './move-context.ts';
+import type { MoveContext, Outcome, PodMove } from './move-context.ts';
 import { PodChanges } from './pod-changes.ts';
 import { PodClient } from './pod-client.ts';
 import { PodWatch } from './pod-watch.ts';
@@ -58,7 +58,7 @@ export class Handover {
   async advance(onStep: (step: Step) => void): Promise<Outcome | undefined> {
     const { gate } = this.#context;
     const pod = await this.#pod.read();
-    if (pod === undefined || isOver(pod)) return this.#wasMoving ? outcomeOfEnd(pod) : { kind: 'gone' };
+    if (pod === undefined || isOver(pod)) return this.#wasMoving ? this.#watch.outcomeOfEnd(pod) : { kind: 'gone' };
     // The application of a Job ends its proxy with one request, which is lost during the restart.
     if ((this.#began.has('restart') || recordOf(pod)?.restartedMs) && isProxyLeftOver(pod)) await quit(this.#pod);
     this.#changes.remember(pod);

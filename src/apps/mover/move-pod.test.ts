@@ -8,6 +8,7 @@ import type { PodHttp } from '../../ports/pod-http.ts';
 import { Handover } from './handover.ts';
 import type { MoveContext } from './move-context.ts';
 import { movePod } from './move-pod.ts';
+import { resultOf } from './pods/result.ts';
 import { ProvenProxies } from './proven-proxies.ts';
 import type { Faults } from './testing/faults.ts';
 import { SimulatedPod } from './testing/simulated-pod.ts';
@@ -112,6 +113,11 @@ const applications: readonly (readonly [what: string, faults: Faults, expected: 
     { active: 1, isUnready: (nowMs) => nowMs > 20_000 },
     'failed undefined',
   ],
+  [
+    'gets unready three times',
+    { hasProbe: true, isUnready: (nowMs) => [4, 8, 12].includes(Math.floor(nowMs / 5000)) },
+    'failed undefined',
+  ],
   ['needs 30 s to fail its probe', { hasProbe: true, isUnready: (nowMs) => nowMs > 41_000 }, 'failed undefined'],
 ];
 for (const [what, faults, expected] of applications)
@@ -133,7 +139,7 @@ test('an application that fails after the restart has cut its connections stops 
 
 for (const [what, faults, connectionsMs, [least, most]] of [
   ['is not ready for a while', { isUnready: (nowMs) => nowMs > 20_000 && nowMs < 70_000 }, 600_000, [102, 120]],
-  ['keeps changing its readiness', { isUnready: (nowMs) => nowMs > 20_000 && nowMs % 20_000 < 5000 }, 0, [600, 700]],
+  ['gets unready twice', { isUnready: (nowMs) => [4, 8].includes(Math.floor(nowMs / 5000)) }, 0, [77, 95]],
   ['uses a pool of idle connections for 80 s', { pooledUntilMs: 80_000 }, 600_000, [113, 130]],
   ['uses such a pool until it is cut', { pooledUntilMs: 900_000 }, 60_000, [103, 125]],
   ['has no connections to cut', {}, 10_000, [44, 60]],
@@ -146,6 +152,24 @@ for (const [what, faults, connectionsMs, [least, most]] of [
       kind === 'done' && context.nowMs() > least * 1000 && context.nowMs() < most * 1000,
       `${kind} ${context.nowMs()}`,
     );
+  });
+
+for (const [isUnready, isRescue, expected] of [
+  [true, false, 'failed'],
+  [true, true, 'later'],
+  [false, false, 'later'],
+] as const)
+  test(`a pod that is deleted ${isUnready ? 'unready' : 'ready'} in ${isRescue ? 'a rescue' : 'its trial'}: ${expected}`, async () => {
+    const pod = new SimulatedPod({ hasProbe: true, active: 1, isUnready: (nowMs) => isUnready && nowMs > 20_000 });
+    const context = pod.context();
+    const send: Cluster['send'] = async (request) =>
+      context.nowMs() < 40_000 ? await context.cluster.send(request) : { status: 404, body: {} };
+    const outcome = await movePod(
+      { ...context, cluster: { ...context.cluster, send } },
+      { ...pod.move, isRescue },
+      () => {},
+    );
+    assert.equal(resultOf(outcome, undefined, { isRescue }).kind, expected);
   });
 
 test('a trial still counts after the bridge has waited for long connections', async () => {

@@ -15,7 +15,7 @@ const destination = { revision: 'b', image: 'b', address: 'b' };
 async function resultsOf(
   send: Cluster['send'],
   pods: readonly Pod[],
-  isRescue = false,
+  rescued: boolean | readonly string[] = false,
   parallel = 1,
 ): Promise<readonly string[]> {
   const cluster = { send, follow: () => assert.fail() };
@@ -30,9 +30,10 @@ async function resultsOf(
     nowMs: () => 0,
     sleep: () => setImmediate(),
   };
+  const isRescued = ({ metadata }: Pod) => (typeof rescued === 'boolean' ? rescued : rescued.includes(metadata.name));
   const moves = pods.map((pod) => ({
     pod,
-    move: { namespace: 'shop', name: pod.metadata.name, destination, injected: pod, isRescue },
+    move: { namespace: 'shop', name: pod.metadata.name, destination, injected: pod, isRescue: isRescued(pod) },
   }));
   const results: string[] = [];
   const onResult = (pod: string, { kind }: { readonly kind: string }): void => void results.push(`${pod}: ${kind}`);
@@ -89,11 +90,19 @@ const unfinished = replica('other', 'web', { ...destination, call: 'x' });
 const running = { name: 'fairway-proxy-1', state: { running: {} } };
 const moving: Pod = { ...unfinished, spec: returned.spec, status: { ephemeralContainerStatuses: [running] } };
 
+const onBridge = (name: string, record: object): Pod => ({
+  metadata: replica(name, 'web', { call: 'x', drained: 'own', ...record }).metadata,
+  spec: { ...returned.spec, containers: [{ name: 'app', readinessProbe: {} }, { name: 'istio-proxy' }] },
+  status: { ...moving.status, containerStatuses: [{ name: 'istio-proxy', containerID: 'own' }] },
+});
+
 for (const [what, other, isRescue, expected] of [
   ['a replica that has returned to its first revision', returned, false, 'skipped'],
   ['a moved replica', replica('other', 'web', destination), false, 'skipped'],
   ['a moved replica, on the way back', replica('other', 'web', destination), true, 'gone'],
   ['a replica that still moves', moving, false, 'gone'],
+  ['a replica whose bridge has stayed', onBridge('other', destination), false, 'skipped'],
+  ['a replica whose proxy restarts', onBridge('other', { ...destination, restartedMs: 1 }), false, 'gone'],
   ['a replica whose move has stopped after its bridge', unfinished, false, 'skipped'],
   ['a replica that has not moved', replica('other', 'web'), false, 'gone'],
   ['a moved pod of another workload', replica('other', 'db', destination), false, 'gone'],
@@ -114,4 +123,20 @@ for (const [what, readinessProbe, isRescue, expected] of [
     const pods = ['web-1', 'web-2'].map((name) => ({ ...replica(name, 'web'), spec }));
     const send: Cluster['send'] = () => Promise.resolve({ status: 403, body: {} });
     assert.deepEqual((await resultsOf(send, pods, isRescue, 2)).toSorted(), ['web-1: stopped', `web-2: ${expected}`]);
+  });
+
+test('a rescue does not wait for the trial of another replica', async () => {
+  const pods = ['web-1', 'web-2'].map((name) => onBridge(name, { revision: 'c', image: 'c' }));
+  const send: Cluster['send'] = () => Promise.resolve({ status: 403, body: {} });
+  assert.deepEqual((await resultsOf(send, pods, ['web-2'], 2)).toSorted(), ['web-1: stopped', 'web-2: stopped']);
+});
+
+for (const [revision, expected] of [
+  ['b', 'stopped'],
+  ['c', 'skipped'],
+] as const)
+  test(`on the way to b, the second replica with a bridge of ${revision} is ${expected} if the first fails`, async () => {
+    const pods = ['web-1', 'web-2'].map((name) => onBridge(name, { revision, image: revision }));
+    const send: Cluster['send'] = () => Promise.resolve({ status: 403, body: {} });
+    assert.deepEqual((await resultsOf(send, pods, false, 2)).toSorted(), ['web-1: stopped', `web-2: ${expected}`]);
   });

@@ -1,6 +1,6 @@
 // Moves several pods of a namespace, some at the same time. The other pods of a workload wait for its trial, and do not begin if a pod fails.
 // If another call takes over a pod, no further pod begins.
-import { hasRunningBridge, isOver, type Pod, type Step } from '../../core/sidecar/handover/index.ts';
+import { hasRunningBridge, isOver, type Pod, recordOf, type Step } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { podOwnerKey } from '../../core/workload/index.ts';
 import { pause } from './handover.ts';
@@ -60,8 +60,15 @@ function inOrder(pods: readonly PodToMove[]): PodToMove[] {
   const firsts = new Set(
     Array.from(Map.groupBy(pods, ({ pod }) => podOwnerKey(pod.metadata)).values(), ([first]) => first),
   );
-  const rankOf = (each: PodToMove): number => (hasRunningBridge(each.pod) ? 0 : 2 - Number(firsts.has(each)));
+  const rankOf = (each: PodToMove): number =>
+    isResumed(each) ? 0 : (hasRunningBridge(each.pod) ? 2 : 4) - Number(firsts.has(each));
   return pods.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** Whether a bridge with the destination's proxy runs already. The bridge of another move proves nothing. */
+function isResumed({ pod, move: { destination } }: PodToMove): boolean {
+  const { revision, image } = recordOf(pod) ?? {};
+  return hasRunningBridge(pod) && revision === destination.revision && image === destination.image;
 }
 
 async function moveInTurn(
@@ -71,7 +78,7 @@ async function moveInTurn(
   options: MovePodsOptions,
 ): Promise<PodResult> {
   const owner = podOwnerKey(pod.metadata);
-  while (trials.has(owner) && !hasRunningBridge(pod)) await pause(context);
+  while (trials.has(owner) && move.isRescue !== true && !isResumed({ pod, move })) await pause(context);
   const because = options.signal.aborted ? 'interrupted' : (stops.get(anyOwner) ?? stops.get(owner));
   if (because !== undefined) return { kind: 'skipped', because };
   const isTrial = !trials.has(owner) && context.proven.needsTrial(pod, move, context.nowMs());
@@ -87,7 +94,7 @@ async function moveInTurn(
 async function moveOne(context: MoveContext, { pod, move }: PodToMove, options: MovePodsOptions): Promise<PodResult> {
   const obstacle = await options.readObstacle?.(move);
   if (obstacle !== undefined) return { kind: 'skipped', because: obstacle };
-  const refusal = hasRunningBridge(pod) ? undefined : await readReplicaRefusal(context.cluster, pod, move);
+  const refusal = isResumed({ pod, move }) ? undefined : await readReplicaRefusal(context.cluster, pod, move);
   if (refusal !== undefined) return { kind: 'skipped', because: refusal.because };
   const late = await readLateRefusal(context, { pod, move });
   if (late !== undefined) return { kind: 'skipped', because: late.because };

@@ -3,12 +3,13 @@ import {
   type Began,
   endOfBridge,
   type HandoverFacts,
+  isDeleted,
   type Pod,
   passingFailure,
 } from '../../core/sidecar/handover/index.ts';
 import { AgentCheck, type AgentVerdict } from './agent-check.ts';
 import { DefectCheck } from './defect-check.ts';
-import type { MoveContext, PodMove } from './move-context.ts';
+import { type MoveContext, type Outcome, outcomeOfEnd, type PodMove } from './move-context.ts';
 import { Observer, type PodPorts } from './observe.ts';
 import { Readiness } from './readiness.ts';
 
@@ -68,6 +69,17 @@ export class PodWatch {
   /** A bridge can keep the pod ready only if its agent works. */
   judgeAgent(): AgentVerdict {
     return this.#agents.judge();
+  }
+
+  /** A scale-down deletes pods that are not ready first. Without a failure, the next pod would follow. */
+  outcomeOfEnd(pod: Pod | undefined): Outcome {
+    if (!this.#readiness.isFailing || (pod !== undefined && !isDeleted(pod))) return outcomeOfEnd(pod);
+    return {
+      kind: 'stopped',
+      because: 'the pod was not ready with the new proxy, and was then deleted',
+      isFinal: true,
+      wasDeleted: true,
+    };
   }
 
   fail(because: string): void {

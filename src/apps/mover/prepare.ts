@@ -133,7 +133,7 @@ async function tryInjected(cluster: Cluster, pod: Pod, injected: Pod | undefined
 }
 
 async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Wanted): Promise<Prepared> {
-  const { revision, selecting, podHttp } = wanted;
+  const { selecting, podHttp } = wanted;
   const { namespace, name, destination, injected } = move;
   const lost = lostObjects(pod, destination, { namespace, selecting });
   const own = stoppingSelectors(wanted);
@@ -141,7 +141,7 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const proxy = new ProxyQuestions(new PodClient({ cluster, podHttp }, move), pod);
   const use = wanted.metrics.get(name) ?? (await proxy.readSize());
   const refusal =
-    bridgeRefusal(pod, use, revision) ??
+    bridgeRefusal(pod, use, destination.revision) ??
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
   const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);

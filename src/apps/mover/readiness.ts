@@ -14,16 +14,26 @@ import { leanPod } from './lean-objects.ts';
 import { listAt } from './list-at.ts';
 import type { MoveContext, PodMove } from './move-context.ts';
 
+/** A pod that gets unready this often while only the bridge serves would sooner or later pass its trial by chance. */
+const mostLapses = 3;
+
 /** The readiness of one pod during its move. The way back never fails because of it, and waits for it only at the end. */
 export class Readiness {
   readonly #context: MoveContext;
   readonly #isRescue: boolean;
   #wasReady: boolean | undefined;
   #missingSinceMs: number | undefined;
+  #lapses = 0;
+  #isFailing = false;
 
   constructor(context: MoveContext, { isRescue = false }: PodMove) {
     this.#context = context;
     this.#isRescue = isRescue;
+  }
+
+  /** Whether the pod was not ready when only the bridge last served it. */
+  get isFailing(): boolean {
+    return this.#isFailing;
   }
 
   observe(pod: Pod, own: ProxyFacts): HandoverFacts['readiness'] {
@@ -31,8 +41,12 @@ export class Readiness {
     // Only the way back can begin with a pod that is not ready. A published pod was ready when an earlier call began.
     this.#wasReady ??= !this.#isRescue || isPodReady(pod) || gate.publishes(pod.metadata.name);
     const isMissing = this.#wasReady && own.isReady && (own.isNew || !this.#isRescue) && !isPodReady(pod);
+    const isOnBridge = !own.isOpen && !own.isNew && own.isPending !== true;
+    if (isMissing && isOnBridge && this.#missingSinceMs === undefined) this.#lapses++;
+    if (isOnBridge || isPodReady(pod)) this.#isFailing = isMissing && isOnBridge;
     this.#missingSinceMs = isMissing ? (this.#missingSinceMs ?? nowMs()) : undefined;
     if (this.#missingSinceMs === undefined) return undefined;
+    if (isOnBridge && this.#lapses >= mostLapses) return 'lost';
     if (nowMs() - this.#missingSinceMs < policy.startMs + recoveryMs(pod)) return 'missing';
     return this.#isRescue ? undefined : 'lost';
   }

@@ -13,6 +13,7 @@ export function failed(way: Way, because: string) {
 
 /** @param after the pod after the handover; undefined if it no longer exists */
 export function resultOf(outcome: Outcome, after: Pod | undefined, move: Pick<PodMove, 'isRescue'>): MoveResult {
+  if ('wasDeleted' in outcome) return failed('in-place', outcome.because);
   if (after === undefined || outcome.kind === 'gone') return gone;
   if (outcome.kind === 'taken-over') return { kind: 'later', because: 'another call has taken over' };
   if (isOver(after)) return resultOfEnd(after, move);

@@ -5,6 +5,7 @@ import { nextStep } from './next-step.ts';
 import { usualPolicy } from './policy.ts';
 import { stepKey } from './step.ts';
 import { type Pod, podWithOldProxy, simulateHandover, startMs } from './testing/simulate-handover.ts';
+import { trialMarks } from './trial.ts';
 
 const complete = [
   'start-bridge',
@@ -313,3 +314,9 @@ for (const [what, changes, nowMs, expected] of [
     const clock = { began: new Map([['call', 0]]), policy: usualPolicy, nowMs };
     assert.equal(nextStep({ own: { ...own, ...changes }, bridges }, clock).kind, expected);
   });
+
+test('the trial begins again when the bridge of an earlier move ends', () => {
+  const facts = { own: { ...podWithOldProxy().own, isOpen: false }, bridges: [] };
+  const clock = { policy: usualPolicy, began: new Map([['call', 0]]), nowMs: 20_000 };
+  assert.deepEqual(trialMarks(facts, { kind: 'end', proxy: 'fairway-proxy-1' }, clock), ['trial']);
+});

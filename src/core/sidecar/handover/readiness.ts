@@ -3,7 +3,7 @@ import { parseTimestamp } from '../../std/rfc3339.ts';
 import { controllerKey, injectedRevision } from '../../workload/index.ts';
 import type { Refusal } from './memory.ts';
 import { bridgePrefix, hasRunningBridge, isOver, isPodReady, type Pod, proxyName } from './pod.ts';
-import { recordOf } from './record.ts';
+import { isDrained, isRestartPending, recordOf } from './record.ts';
 
 /** When the pod last became ready or unready. Undefined if it has no condition `Ready`. */
 export function readinessChangedMs({ status }: Pod): number | undefined {
@@ -50,7 +50,8 @@ export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[])
     (each) => controllerKey(each.metadata) === owner && each.metadata.name !== name && !isOver(each),
   );
   const moved = others.filter((each) => hasMovedTo(each, revision));
-  const created = others.filter((each) => runsAsCreatedWith(each, revision));
+  // A Job's pod whose application has ended is not ready while its proxy runs.
+  const created = others.filter((each) => pod.spec.restartPolicy !== 'Never' && runsAsCreatedWith(each, revision));
   const hint = 'find the cause with `kubectl describe pod`; if it is the new revision, go back';
   const unready = moved.find((each) => !isPodReady(each));
   if (unready) return { because: `${unready.metadata.name} has moved to ${revision} and is not ready`, hint };
@@ -64,13 +65,14 @@ function runsAsCreatedWith(pod: Pod, revision: string): boolean {
 }
 
 /**
- * A pod with a running bridge does not count, because its proxy may be restarting. A pod that ended its move unready counts, and still has its `call`.
+ * A pod with a running bridge counts only between the closing of its own proxy and its restart, which makes it unready. A pod that ended its move unready counts, and still has its `call`.
  * A pod that has returned to its first revision has no record, but it still lists its bridges.
  */
 function hasMovedTo(pod: Pod, revision: string): boolean {
   const record = recordOf(pod);
+  const isOnBridge = isDrained(pod) && !isRestartPending(pod);
   if (record !== undefined)
-    return record.revision === revision && (record.call === undefined || !hasRunningBridge(pod));
+    return record.revision === revision && (record.call === undefined || !hasRunningBridge(pod) || isOnBridge);
   const hadBridge = pod.spec.ephemeralContainers?.some(({ name }) => name.startsWith(bridgePrefix)) === true;
   return hadBridge && injectedRevision(pod.metadata) === revision;
 }

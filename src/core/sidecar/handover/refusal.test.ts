@@ -78,8 +78,8 @@ test('a move that continues needs no memory for a third proxy', () => {
   const spec = { ...bridged.spec, resources: { limits: { memory: '512Mi' } } };
   const pod = annotated({ ...bridged, spec }, recordKey, JSON.stringify(record));
   const metrics = { metadata: pod.metadata, containers: [{ name: 'app', usage: { memory: '400Mi' } }] };
-  const isRefused = (revision?: string): boolean => bridgeRefusal(pod, metrics, revision) !== undefined;
-  assert.deepEqual([isRefused(), isRefused('new'), isRefused('other')], [false, false, true]);
+  const isRefused = (revision: string): boolean => bridgeRefusal(pod, metrics, revision) !== undefined;
+  assert.deepEqual([isRefused('new'), isRefused('other')], [false, true]);
 });
 
 const sockets = '/var/run/secrets/workload-spiffe-uds';

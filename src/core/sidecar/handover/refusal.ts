@@ -41,7 +41,7 @@ export function podRefusal(pod: Pod, isRescue = false): Refusal | undefined {
 /**
  * Undefined if the pod can run a bridge and restart its proxy. This matters only for a pod that has to move.
  * @param use its memory, if that is known
- * @param revision where it moves; undefined: where it has begun to move, if it has
+ * @param revision where it moves
  */
 export function bridgeRefusal(pod: Pod, use?: MemoryUse, revision?: string): Refusal | undefined {
   const memory = hasBridgeTo(pod, revision) ? undefined : memoryRefusal(pod, use);
@@ -62,7 +62,7 @@ export function stayingRefusal(pod: Pod, revision: string): Refusal | undefined 
 
 /** A move that continues starts no further proxy. */
 function hasBridgeTo(pod: Pod, revision: string | undefined): boolean {
-  return hasRunningBridge(pod) && (revision === undefined || revision === recordOf(pod)?.revision);
+  return hasRunningBridge(pod) && revision === recordOf(pod)?.revision;
 }
 
 /**

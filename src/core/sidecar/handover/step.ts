@@ -30,6 +30,7 @@ export type Step =
       readonly keepsEarlier?: true;
       readonly isWaiting?: true;
       readonly hasArrived?: true;
+      readonly wasDeleted?: true;
     };
 
 /**

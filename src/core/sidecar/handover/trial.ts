@@ -35,19 +35,17 @@ function waiting({ policy }: Clock): Step {
   return { kind: 'wait', until: `the application has stayed ready for ${policy.trialMs / 1000} s`, isLong: true };
 }
 
-/** A pod whose readiness keeps changing does not prolong its trial for more than this. */
-const flappingMs = 600_000;
-
 /**
  * The keys of `Began` whose time is now. The trial begins again as long as the application can use the old proxy, or is not ready.
  * A restart that cuts connections begins a second one, because only then does the application use the new proxy for these.
  */
 export function trialMarks({ own, readiness }: HandoverFacts, step: Step, clock: Clock): readonly string[] {
-  const isClosedWithin = (ms: number): boolean => isWithin(`close ${own.name}`, ms, clock);
   const { connectionsMs, trialMs } = clock.policy;
   if (step.kind === 'restart') return own.active > 0 || wasUsed(own, trialMs) ? ['cut'] : [];
   // A slow proxy is read only now and then. The next reading shows the requests that have begun meanwhile.
   const isActive = own.active > 0 && own.isUnread !== true;
-  const usesOld = stepKey(step) === `close ${own.name}` || (isActive && isClosedWithin(connectionsMs));
-  return usesOld || (readiness === 'missing' && isClosedWithin(connectionsMs + flappingMs)) ? ['trial'] : [];
+  const usesOld = isActive && isWithin(`close ${own.name}`, connectionsMs, clock);
+  // The bridge of an earlier move is an old proxy too. It ends before the trial.
+  const retiresOld = stepKey(step) === `close ${own.name}` || step.kind === 'end';
+  return usesOld || retiresOld || readiness === 'missing' ? ['trial'] : [];
 }
