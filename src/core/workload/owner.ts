@@ -18,3 +18,9 @@ export function controllerKey(metadata: unknown): string | undefined {
 export function podOwnerKey(metadata: { readonly name: string }): string {
   return controllerKey(metadata) ?? `Pod/${metadata.name}`;
 }
+
+/** The Deployment that has created a ReplicaSet, from its name and the labels of one of its pods. */
+export function deploymentName(replicaSet: string, labels: Readonly<Record<string, string>> = {}): string | undefined {
+  const suffix = `-${labels['pod-template-hash']}`;
+  return replicaSet.endsWith(suffix) ? replicaSet.slice(0, -suffix.length) : undefined;
+}

@@ -1,6 +1,6 @@
 // A proxy that is ready can still break the calls of its application. The readiness of the pod shows that, as in a rolling update.
 import { parseTimestamp } from '../../std/rfc3339.ts';
-import { controllerKey, injectedRevision } from '../../workload/index.ts';
+import { controllerKey, deploymentName, injectedRevision, ownerOf } from '../../workload/index.ts';
 import type { Refusal } from './memory.ts';
 import { bridgePrefix, hasRunningBridge, isOver, isPodReady, type Pod, proxyName } from './pod.ts';
 import { isDrained, isRestartPending, recordOf } from './record.ts';
@@ -44,11 +44,9 @@ export function trialMs({ spec }: Pod): number {
  */
 export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[]): Refusal | undefined {
   const { name } = pod.metadata;
-  const owner = controllerKey(pod.metadata);
+  const owner = workloadOf(pod);
   if (owner === undefined) return undefined;
-  const others = pods.filter(
-    (each) => controllerKey(each.metadata) === owner && each.metadata.name !== name && !isOver(each),
-  );
+  const others = pods.filter((each) => workloadOf(each) === owner && each.metadata.name !== name && !isOver(each));
   const moved = others.filter((each) => hasMovedTo(each, revision));
   // A Job's pod whose application has ended is not ready while its proxy runs.
   const created = others.filter((each) => pod.spec.restartPolicy !== 'Never' && runsAsCreatedWith(each, revision));
@@ -57,6 +55,13 @@ export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[])
   if (unready) return { because: `${unready.metadata.name} has moved to ${revision} and is not ready`, hint };
   const [first] = moved.length > 0 || created.some(isPodReady) ? [] : created;
   return first && { because: `${first.metadata.name} was created with ${revision} and is not ready`, hint };
+}
+
+/** The pods of a stuck roll-out have another ReplicaSet. */
+function workloadOf(pod: Pod): string | undefined {
+  const { kind, name = '' } = ownerOf(pod) ?? {};
+  const deployment = kind === 'ReplicaSet' ? deploymentName(name, pod.metadata.labels) : undefined;
+  return deployment === undefined ? controllerKey(pod.metadata) : `Deployment/${deployment}`;
 }
 
 function runsAsCreatedWith(pod: Pod, revision: string): boolean {
