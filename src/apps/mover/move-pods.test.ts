@@ -125,6 +125,15 @@ for (const [what, readinessProbe, isRescue, expected] of [
     assert.deepEqual((await resultsOf(send, pods, isRescue, 2)).toSorted(), ['web-1: stopped', `web-2: ${expected}`]);
   });
 
+test('two replicas whose bridges have crashed do not keep each other from moving', async () => {
+  const items = ['web-1', 'web-2']
+    .map((name) => onBridge(name, destination))
+    .map((pod) => ({ ...pod, status: { ...pod.status, ephemeralContainerStatuses: [] } }));
+  const send: Cluster['send'] = ({ path }) =>
+    Promise.resolve({ status: path.endsWith('/pods') ? 200 : 404, body: { items } });
+  assert.deepEqual(await resultsOf(send, items), ['web-1: gone', 'web-2: gone']);
+});
+
 test('a rescue does not wait for the trial of another replica', async () => {
   const pods = ['web-1', 'web-2'].map((name) => onBridge(name, { revision: 'c', image: 'c' }));
   const send: Cluster['send'] = () => Promise.resolve({ status: 403, body: {} });

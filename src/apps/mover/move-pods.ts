@@ -1,6 +1,13 @@
 // Moves several pods of a namespace, some at the same time. The other pods of a workload wait for its trial, and do not begin if a pod fails.
 // If another call takes over a pod, no further pod begins.
-import { hasRunningBridge, isOver, type Pod, recordOf, type Step } from '../../core/sidecar/handover/index.ts';
+import {
+  hasLostBridge,
+  hasRunningBridge,
+  isOver,
+  type Pod,
+  recordOf,
+  type Step,
+} from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { podOwnerKey } from '../../core/workload/index.ts';
 import { pause } from './handover.ts';
@@ -65,10 +72,12 @@ function inOrder(pods: readonly PodToMove[]): PodToMove[] {
   return pods.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
-/** Whether a bridge with the destination's proxy runs already. The bridge of another move proves nothing. */
+/** Whether a bridge with the destination's proxy runs already, or no proxy serves the pod. The bridge of another move proves nothing. */
 function isResumed({ pod, move: { destination } }: PodToMove): boolean {
   const { revision, image } = recordOf(pod) ?? {};
-  return hasRunningBridge(pod) && revision === destination.revision && image === destination.image;
+  return (
+    hasLostBridge(pod) || (hasRunningBridge(pod) && revision === destination.revision && image === destination.image)
+  );
 }
 
 async function moveInTurn(

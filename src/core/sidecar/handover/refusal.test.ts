@@ -5,7 +5,7 @@ import { presentMetadata } from './metadata.ts';
 import { bridgePrefix, type Pod, proxyName } from './pod.ts';
 import { recordKey } from './record.ts';
 import { bridgeRefusal, busyBecause, moverRefusal, podRefusal } from './refusal.ts';
-import { injectedPod } from './testing/pod.ts';
+import { drainedAnnotations, injectedPod } from './testing/pod.ts';
 
 const time = '2027-01-04T00:00:00Z';
 const ready = injectedPod('old');
@@ -26,12 +26,19 @@ const annotated = (pod: Pod, key: string, value: string): Pod => ({
   metadata: { name: 'web', annotations: { [key]: value } },
 });
 
+const lost: Pod = {
+  ...unready,
+  metadata: { ...unready.metadata, annotations: drainedAnnotations() },
+  status: { containerStatuses: [{ name: proxyName, containerID: 'old' }] },
+};
+
 const toA = JSON.stringify({ revision: 'a', image: 'a', from: { revision: 'b', image: 'b' }, call: 'x' });
 
 for (const [title, pod, minutes, isUrgent, waits] of [
   ['that is starting', unready, 5, false, true],
   ['that does not get ready during a rollback', unready, 5, true, false],
   ['whose proxy has crashed', crashed, 0, false, false],
+  ['whose bridge has crashed', lost, 5, false, false],
   ['with a new bridge of `fairway move`', bridged, 5, false, true],
   ['with such a bridge during a hold', bridged, 5, true, false],
   ['that the command has just begun for the same hold', annotated(bridged, recordKey, toA), 1, true, true],

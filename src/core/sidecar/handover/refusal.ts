@@ -185,7 +185,7 @@ export function busyBecause(pod: Pod, nowMs: number, urgentTo: string | undefine
   const isYoung = (name: string) =>
     ageMs(bridgeStatusOf(pod, name)?.state?.running?.startedAt) < commandMs(pod, urgentTo);
   if (bridgesOf(pod).some(({ name }) => isYoung(name))) return '`fairway move` may still be moving it';
-  if ((proxyStatusOf(pod)?.restartCount ?? 0) > 0) return undefined;
+  if ((proxyStatusOf(pod)?.restartCount ?? 0) > 0 || isDrained(pod)) return undefined;
   const startingMs = urgentTo === undefined ? 600_000 : 60_000;
   return !isPodReady(pod) && ageMs(creationTimestamp) < startingMs ? 'it is starting' : undefined;
 }
