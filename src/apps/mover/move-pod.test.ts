@@ -154,22 +154,31 @@ for (const [what, faults, connectionsMs, [least, most]] of [
     );
   });
 
-for (const [isUnready, isRescue, expected] of [
-  [true, false, 'failed'],
-  [true, true, 'later'],
-  [false, false, 'later'],
-] as const)
-  test(`a pod that is deleted ${isUnready ? 'unready' : 'ready'} in ${isRescue ? 'a rescue' : 'its trial'}: ${expected}`, async () => {
-    const pod = new SimulatedPod({ hasProbe: true, active: 1, isUnready: (nowMs) => isUnready && nowMs > 20_000 });
+const deletions: readonly (readonly [when: string, faults: Faults, atMs: number, expected: string, isRescue?: true])[] =
+  [
+    ['ready in its trial', { active: 1 }, 40_000, 'later'],
+    ['unready in its trial', { isUnready: (nowMs) => nowMs > 20_000 }, 40_000, 'failed'],
+    ['unready in a rescue', { active: 1, isUnready: (nowMs) => nowMs > 20_000 }, 40_000, 'later', true],
+    [
+      'ready again after a failed trial',
+      { active: 1, isUnready: (nowMs) => nowMs > 20_000 && nowMs < 100_000 },
+      150_000,
+      'failed',
+    ],
+    ['unready after its restart', { isUnready: (_, image) => isNew(image) }, 80_000, 'failed'],
+  ];
+for (const [when, faults, atMs, expected, isRescue = false] of deletions)
+  test(`the result of a pod that is deleted ${when}: ${expected}`, async () => {
+    const pod = new SimulatedPod({ ...faults, hasProbe: true });
     const context = pod.context();
     const send: Cluster['send'] = async (request) =>
-      context.nowMs() < 40_000 ? await context.cluster.send(request) : { status: 404, body: {} };
+      context.nowMs() < atMs ? await context.cluster.send(request) : { status: 404, body: {} };
     const outcome = await movePod(
       { ...context, cluster: { ...context.cluster, send } },
       { ...pod.move, isRescue },
       () => {},
     );
-    assert.equal(resultOf(outcome, undefined, { isRescue }).kind, expected);
+    assert.deepEqual([resultOf(outcome, undefined, { isRescue }).kind, context.nowMs() >= atMs], [expected, true]);
   });
 
 test('a trial still counts after the bridge has waited for long connections', async () => {

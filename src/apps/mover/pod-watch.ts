@@ -4,6 +4,7 @@ import {
   endOfBridge,
   type HandoverFacts,
   isDeleted,
+  notReadyWithNew,
   type Pod,
   passingFailure,
 } from '../../core/sidecar/handover/index.ts';
@@ -29,12 +30,14 @@ export class PodWatch {
   readonly #defects: DefectCheck;
   /** The first reason why the new proxy has failed. Later observations no longer show it. */
   #failed: string | undefined;
+  readonly #isRescue: boolean;
   readonly #nowMs: () => number;
   /** The end of the last observation. */
   #observedAtMs: number | undefined;
   #resumedAtMs: number | undefined;
 
   constructor(ports: PodPorts, context: MoveContext, move: PodMove) {
+    this.#isRescue = move.isRescue === true;
     this.#nowMs = context.nowMs;
     this.#observer = new Observer(ports, move.destination, context.nowMs);
     this.#readiness = new Readiness(context, move);
@@ -73,13 +76,9 @@ export class PodWatch {
 
   /** A scale-down deletes pods that are not ready first. Without a failure, the next pod would follow. */
   outcomeOfEnd(pod: Pod | undefined): Outcome {
-    if (!this.#readiness.isFailing || (pod !== undefined && !isDeleted(pod))) return outcomeOfEnd(pod);
-    return {
-      kind: 'stopped',
-      because: 'the pod was not ready with the new proxy, and was then deleted',
-      isFinal: true,
-      wasDeleted: true,
-    };
+    const failure = this.#failed ?? (this.#readiness.isFailing ? notReadyWithNew : undefined);
+    if (failure === undefined || this.#isRescue || (pod !== undefined && !isDeleted(pod))) return outcomeOfEnd(pod);
+    return { kind: 'stopped', because: `${failure}. The pod was then deleted`, isFinal: true, wasDeleted: true };
   }
 
   fail(because: string): void {

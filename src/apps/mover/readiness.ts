@@ -16,38 +16,46 @@ import type { MoveContext, PodMove } from './move-context.ts';
 
 /** A pod that gets unready this often while only the bridge serves would sooner or later pass its trial by chance. */
 const mostLapses = 3;
+/** How long the kubelet may need to report that a pod is ready. */
+const reportMs = 5000;
 
 /** The readiness of one pod during its move. The way back never fails because of it, and waits for it only at the end. */
 export class Readiness {
   readonly #context: MoveContext;
+  readonly #move: PodMove;
   readonly #isRescue: boolean;
   #wasReady: boolean | undefined;
   #missingSinceMs: number | undefined;
   #lapses = 0;
   #isFailing = false;
 
-  constructor(context: MoveContext, { isRescue = false }: PodMove) {
+  constructor(context: MoveContext, move: PodMove) {
     this.#context = context;
-    this.#isRescue = isRescue;
+    this.#move = move;
+    this.#isRescue = move.isRescue === true;
   }
 
-  /** Whether the pod was not ready when only the bridge last served it. */
+  /** Whether the pod was not ready with the new proxy when it was last seen. */
   get isFailing(): boolean {
     return this.#isFailing;
   }
 
   observe(pod: Pod, own: ProxyFacts): HandoverFacts['readiness'] {
-    const { gate, nowMs, policy } = this.#context;
+    const { gate, nowMs, policy, proven } = this.#context;
     // Only the way back can begin with a pod that is not ready. A published pod was ready when an earlier call began.
     this.#wasReady ??= !this.#isRescue || isPodReady(pod) || gate.publishes(pod.metadata.name);
     const isMissing = this.#wasReady && own.isReady && (own.isNew || !this.#isRescue) && !isPodReady(pod);
     const isOnBridge = !own.isOpen && !own.isNew && own.isPending !== true;
     if (isMissing && isOnBridge && this.#missingSinceMs === undefined) this.#lapses++;
-    if (isOnBridge || isPodReady(pod)) this.#isFailing = isMissing && isOnBridge;
     this.#missingSinceMs = isMissing ? (this.#missingSinceMs ?? nowMs()) : undefined;
-    if (this.#missingSinceMs === undefined) return undefined;
+    const missingMs = nowMs() - (this.#missingSinceMs ?? nowMs());
+    // Each restart makes the pod unready for a moment.
+    const isLate = own.isNew && missingMs > recoveryMs(pod) + reportMs;
+    this.#isFailing = isMissing && (isOnBridge || isLate);
+    if (this.#isFailing) proven.forgetTrial(pod, this.#move);
+    if (!isMissing) return undefined;
     if (isOnBridge && this.#lapses >= mostLapses) return 'lost';
-    if (nowMs() - this.#missingSinceMs < policy.startMs + recoveryMs(pod)) return 'missing';
+    if (missingMs < policy.startMs + recoveryMs(pod)) return 'missing';
     return this.#isRescue ? undefined : 'lost';
   }
 }

@@ -60,9 +60,11 @@ export interface HandoverFacts {
   readonly failedPullMs?: number | undefined;
 }
 
+export const notReadyWithNew = 'the pod was not ready with the new proxy';
+
 /** A failure that is visible only until the handover has closed the bridge. The caller has to remember it. */
 export function passingFailure({ bridges, readiness }: HandoverFacts): string | undefined {
-  if (readiness === 'lost') return 'the pod was not ready with the new proxy';
+  if (readiness === 'lost') return notReadyWithNew;
   const { name, defect } = bridges.find(({ isNew, isOpen, hasRejected }) => isNew && isOpen && hasRejected) ?? {};
   if (defect !== undefined) return defect;
   return (
