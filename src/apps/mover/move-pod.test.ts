@@ -181,6 +181,22 @@ for (const [when, faults, atMs, expected, isRescue = false] of deletions)
     assert.deepEqual([resultOf(outcome, undefined, { isRescue }).kind, context.nowMs() >= atMs], [expected, true]);
   });
 
+for (const [wasInterrupted, bridges] of [
+  [true, 1],
+  [false, 2],
+] as const)
+  test(`${wasInterrupted ? 'the next leader does not repeat' : 'the command repeats'} a failed move whose bridge still drains`, async () => {
+    const pod = new SimulatedPod({
+      hasProbe: true,
+      active: 1,
+      isUnready: (nowMs) => nowMs > 20_000 && nowMs < 100_000,
+    });
+    const context = pod.context();
+    await assert.rejects(movePod(context, pod.move, () => assert.ok(context.nowMs() < 150_000)));
+    const { kind } = await movePod(pod.context(), { ...pod.move, wasInterrupted }, () => {});
+    assert.deepEqual([kind, pod.bridges, pod.open], [wasInterrupted ? 'failed' : 'done', bridges, [ownAdminPort]]);
+  });
+
 test('a trial still counts after the bridge has waited for long connections', async () => {
   const pod = new SimulatedPod({ hasProbe: true, active: 1 });
   const context = pod.context();

@@ -1,6 +1,7 @@
 // Combines all observations of a moving pod into the facts from which its next step follows.
 import {
   type Began,
+  earlierFailure,
   endOfBridge,
   type HandoverFacts,
   isDeleted,
@@ -30,14 +31,14 @@ export class PodWatch {
   readonly #defects: DefectCheck;
   /** The first reason why the new proxy has failed. Later observations no longer show it. */
   #failed: string | undefined;
-  readonly #isRescue: boolean;
+  readonly #move: PodMove;
   readonly #nowMs: () => number;
   /** The end of the last observation. */
   #observedAtMs: number | undefined;
   #resumedAtMs: number | undefined;
 
   constructor(ports: PodPorts, context: MoveContext, move: PodMove) {
-    this.#isRescue = move.isRescue === true;
+    this.#move = move;
     this.#nowMs = context.nowMs;
     this.#observer = new Observer(ports, move.destination, context.nowMs);
     this.#readiness = new Readiness(context, move);
@@ -56,9 +57,9 @@ export class PodWatch {
     const seen = {
       own: await this.#defects.checkOwn(own, bridges),
       bridges,
-      readiness: this.#readiness.observe(pod, own),
+      readiness: this.#readiness.observe(pod, { own, bridges }),
     };
-    this.#failed ??= passingFailure(seen);
+    this.#failed ??= passingFailure(seen) ?? (this.#move.wasInterrupted ? earlierFailure(seen) : undefined);
     return { ...seen, failedPullMs, resumedMs: this.#resumedMs(), failure: this.#failed ?? unexpectedEnd(pod, call) };
   }
 
@@ -77,7 +78,8 @@ export class PodWatch {
   /** A scale-down deletes pods that are not ready first. Without a failure, the next pod would follow. */
   outcomeOfEnd(pod: Pod | undefined): Outcome {
     const failure = this.#failed ?? (this.#readiness.isFailing ? notReadyWithNew : undefined);
-    if (failure === undefined || this.#isRescue || (pod !== undefined && !isDeleted(pod))) return outcomeOfEnd(pod);
+    if (failure === undefined || this.#move.isRescue || (pod !== undefined && !isDeleted(pod)))
+      return outcomeOfEnd(pod);
     return { kind: 'stopped', because: `${failure}. The pod was then deleted`, isFinal: true, wasDeleted: true };
   }
 

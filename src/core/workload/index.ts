@@ -108,7 +108,7 @@ export {
   stableNativeSidecarMinor,
 } from './native-sidecars.ts';
 export { endsProxy, namesGatewayTemplate, proxyName, type Reader } from './own-proxy.ts';
-export { controllerKey, controllerReference, deploymentName, podOwnerKey } from './owner.ts';
+export { controllerKey, controllerReference, nameWithoutHash, podOwnerKey, templateHashKeys } from './owner.ts';
 export {
   breaksAgent,
   brokenAgentReason,

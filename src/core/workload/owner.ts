@@ -19,8 +19,11 @@ export function podOwnerKey(metadata: { readonly name: string }): string {
   return controllerKey(metadata) ?? `Pod/${metadata.name}`;
 }
 
-/** The Deployment that has created a ReplicaSet, from its name and the labels of one of its pods. */
-export function deploymentName(replicaSet: string, labels: Readonly<Record<string, string>> = {}): string | undefined {
-  const suffix = `-${labels['pod-template-hash']}`;
-  return replicaSet.endsWith(suffix) ? replicaSet.slice(0, -suffix.length) : undefined;
+/** Deployments and Argo Rollouts append the value of such a label to the name of a ReplicaSet. */
+export const templateHashKeys: readonly string[] = ['pod-template-hash', 'rollouts-pod-template-hash'];
+
+/** The name of the workload that has created a ReplicaSet, from the labels of one of its pods. */
+export function nameWithoutHash(replicaSet: string, labels: Readonly<Record<string, string>> = {}): string | undefined {
+  const suffix = templateHashKeys.map((key) => `-${labels[key]}`).find((each) => replicaSet.endsWith(each));
+  return suffix && replicaSet.slice(0, -suffix.length);
 }

@@ -95,8 +95,13 @@ export class PodMover {
     // Otherwise a move that has been stopped would leave the pod on its bridge.
     if (isRecalled && choice.kind === 'refused')
       choice = await chooseWay(this.#context, pod, { ...request, to: recorded });
+    const wasInterrupted = move.reason === 'interrupted' && !isRescue && !wasRescue;
     if (choice.kind === 'in-place')
-      return withRevision(await this.#inPlaceOrFirst(client, choice.move, options), choice.move, wanted);
+      return withRevision(
+        await this.#inPlaceOrFirst(client, { ...choice.move, wasInterrupted }, options),
+        choice.move,
+        wanted,
+      );
     await mark(client, choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);
     return choice.kind === 'replace' ? gone : choice;
   }

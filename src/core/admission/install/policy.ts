@@ -11,10 +11,11 @@ import {
   injectKey,
   operatingSystemKeys,
   revisionKey,
+  templateHashKeys,
   unserved,
 } from '../../workload/index.ts';
 import { requestingSuffix, tableLabel, tableLabelValue } from '../policy-table/index.ts';
-import { jobUidKeys, templateHashKeys } from '../review/index.ts';
+import { jobUidKeys } from '../review/index.ts';
 import { type InstallOptions, type KubeObject, ownLabels } from './options.ts';
 import { createPods, krisprConfigurationName, krisprSelectors } from './webhooks.ts';
 

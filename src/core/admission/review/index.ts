@@ -18,7 +18,6 @@ export {
   type Selectors,
   selectingKeys,
   selectingService,
-  templateHashKeys,
 } from './selection.ts';
 export { type Served, servedBy, servedByAll } from './served.ts';
 export type { Rules } from './verdict.ts';

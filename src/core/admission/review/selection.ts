@@ -1,7 +1,7 @@
 // What selects a new pod by its revision label, and would lose the pod with another label. An owner would then create pods without end, and a
 // Service would lose its endpoints. `../install/policy.ts` has these rules as expressions, except `lacksSidecar`.
 import { asObject, textAt } from '../../std/json.ts';
-import { type Labels, revisionKey, serviceMatch, textMap } from '../../workload/index.ts';
+import { type Labels, nameWithoutHash, revisionKey, serviceMatch, textMap } from '../../workload/index.ts';
 import type { OwnerFacts } from './deploy-age.ts';
 import type { OwnerRecord, OwnerReference } from './owner.ts';
 
@@ -78,18 +78,15 @@ function hasGeneratedSelector(job: OwnerReference & Pick<OwnerRecord, 'controlle
 
 export const jobUidKeys: readonly string[] = ['batch.kubernetes.io/controller-uid', 'controller-uid'];
 
-/** Deployments and Argo Rollouts append the value of such a label to the name of a ReplicaSet. */
-export const templateHashKeys: readonly string[] = ['pod-template-hash', 'rollouts-pod-template-hash'];
-
 /** The first pods of a roll-out can arrive before their ReplicaSet. Its name shows the workload, which is older. */
 function uncachedSelection(
   { namespace, labels = {} }: SelectedPod,
   owner: OwnerReference,
   selectors: Selectors | undefined,
 ): Selection | undefined {
-  const suffix = templateHashKeys.map((key) => `-${labels[key]}`).find((each) => owner.name.endsWith(each));
-  if (owner.kind !== 'ReplicaSet' || suffix === undefined) return { kind: 'uncached', by: owner };
-  const key = `${namespace}/ReplicaSet/${owner.name.slice(0, -suffix.length)}`;
+  const name = nameWithoutHash(owner.name, labels);
+  if (owner.kind !== 'ReplicaSet' || name === undefined) return { kind: 'uncached', by: owner };
+  const key = `${namespace}/ReplicaSet/${name}`;
   for (const record of selectors?.owners() ?? [])
     if (record.namespace === namespace && selectingKeys(record).includes(key)) return { kind: 'selects', by: owner };
   return undefined;

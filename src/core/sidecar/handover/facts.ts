@@ -73,6 +73,14 @@ export function passingFailure({ bridges, readiness }: HandoverFacts): string | 
   );
 }
 
+/** A new bridge is closed while the old proxy serves only after a failure. It can then drain for minutes. */
+export function earlierFailure({ own, bridges }: HandoverFacts): string | undefined {
+  const ofMove = bridges.filter(({ isNew }) => isNew);
+  const hasFailed =
+    own.isOpen && own.isReady && !own.isNew && ofMove.length > 0 && !ofMove.some(({ isOpen }) => isOpen);
+  return hasFailed ? 'the move had failed before it was interrupted' : undefined;
+}
+
 /** Why the pod's own proxy gets its old image again. */
 export function restartFailure({ problem, isUnseen, isOutdated }: ProxyFacts): string {
   if (isUnseen === true || isOutdated === true)

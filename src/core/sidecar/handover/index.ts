@@ -33,7 +33,14 @@ export {
   trafficQuery,
   withPendingRequests,
 } from './envoy-facts.ts';
-export { type HandoverFacts, notReadyWithNew, type ProxyFacts, passingFailure, restartFailure } from './facts.ts';
+export {
+  earlierFailure,
+  type HandoverFacts,
+  notReadyWithNew,
+  type ProxyFacts,
+  passingFailure,
+  restartFailure,
+} from './facts.ts';
 export { hasKubeletSeen, imageFacts } from './kubelet-lag.ts';
 export { hasApplicationFailed, hasApplicationSucceeded, isDisrupted, isProxyLeftOver } from './left-over.ts';
 export { hasMemoryLimit, type MemoryUse, type PodMetrics, type Refusal, readProxySize } from './memory.ts';

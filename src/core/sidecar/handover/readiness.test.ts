@@ -32,15 +32,16 @@ for (const [others, expected] of [
     assert.equal(replicaRefusal(replica(['old', 'ready'], 0), 'new', pods)?.because, expected);
   });
 
-test('the unready pod of a stuck roll-out counts as a replica', () => {
-  const ofSet = (hash: string, name = 'web') => ({
-    name: `${name}-${hash}-1`,
-    labels: { 'pod-template-hash': hash },
-    ownerReferences: [{ kind: 'ReplicaSet', name: `${name}-${hash}`, controller: true }],
+for (const key of ['pod-template-hash', 'rollouts-pod-template-hash'])
+  test(`the unready pod of a stuck roll-out with the label ${key} counts as a replica`, () => {
+    const ofSet = (hash: string, name = 'web') => ({
+      name: `${name}-${hash}-1`,
+      labels: { [key]: hash },
+      ownerReferences: [{ kind: 'ReplicaSet', name: `${name}-${hash}`, controller: true }],
+    });
+    const isRefusedBeside = (name: string): boolean => {
+      const other = injectedPod('new', { metadata: ofSet('h2', name), status: states.unready });
+      return replicaRefusal(injectedPod('old', { metadata: ofSet('h1') }), 'new', [other]) !== undefined;
+    };
+    assert.deepEqual(['web', 'cart'].map(isRefusedBeside), [true, false]);
   });
-  const isRefusedBeside = (name: string): boolean => {
-    const other = injectedPod('new', { metadata: ofSet('h2', name), status: states.unready });
-    return replicaRefusal(injectedPod('old', { metadata: ofSet('h1') }), 'new', [other]) !== undefined;
-  };
-  assert.deepEqual(['web', 'cart'].map(isRefusedBeside), [true, false]);
-});

@@ -1,6 +1,6 @@
 // A proxy that is ready can still break the calls of its application. The readiness of the pod shows that, as in a rolling update.
 import { parseTimestamp } from '../../std/rfc3339.ts';
-import { controllerKey, deploymentName, injectedRevision, ownerOf } from '../../workload/index.ts';
+import { controllerKey, injectedRevision, nameWithoutHash, ownerOf } from '../../workload/index.ts';
 import type { Refusal } from './memory.ts';
 import { bridgePrefix, hasRunningBridge, isOver, isPodReady, type Pod, proxyName } from './pod.ts';
 import { isDrained, isRestartPending, recordOf } from './record.ts';
@@ -47,9 +47,10 @@ export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[])
   const owner = workloadOf(pod);
   if (owner === undefined) return undefined;
   const others = pods.filter((each) => workloadOf(each) === owner && each.metadata.name !== name && !isOver(each));
-  const moved = others.filter((each) => hasMovedTo(each, revision));
-  // A Job's pod whose application has ended is not ready while its proxy runs.
-  const created = others.filter((each) => pod.spec.restartPolicy !== 'Never' && runsAsCreatedWith(each, revision));
+  // A Job's pod whose application has ended is not ready while its proxies run.
+  const isJob = pod.spec.restartPolicy === 'Never';
+  const moved = others.filter((each) => hasMovedTo(each, revision) && !(isJob && hasRunningBridge(each)));
+  const created = isJob ? [] : others.filter((each) => runsAsCreatedWith(each, revision));
   const hint = 'find the cause with `kubectl describe pod`; if it is the new revision, go back';
   const unready = moved.find((each) => !isPodReady(each));
   if (unready) return { because: `${unready.metadata.name} has moved to ${revision} and is not ready`, hint };
@@ -60,8 +61,8 @@ export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[])
 /** The pods of a stuck roll-out have another ReplicaSet. */
 function workloadOf(pod: Pod): string | undefined {
   const { kind, name = '' } = ownerOf(pod) ?? {};
-  const deployment = kind === 'ReplicaSet' ? deploymentName(name, pod.metadata.labels) : undefined;
-  return deployment === undefined ? controllerKey(pod.metadata) : `Deployment/${deployment}`;
+  const above = kind === 'ReplicaSet' ? nameWithoutHash(name, pod.metadata.labels) : undefined;
+  return above ?? controllerKey(pod.metadata);
 }
 
 function runsAsCreatedWith(pod: Pod, revision: string): boolean {
@@ -75,9 +76,9 @@ function runsAsCreatedWith(pod: Pod, revision: string): boolean {
  */
 function hasMovedTo(pod: Pod, revision: string): boolean {
   const record = recordOf(pod);
-  const isOnBridge = isDrained(pod) && !isRestartPending(pod);
+  const awaitsRestart = isDrained(pod) && !isRestartPending(pod);
   if (record !== undefined)
-    return record.revision === revision && (record.call === undefined || !hasRunningBridge(pod) || isOnBridge);
+    return record.revision === revision && (record.call === undefined || !hasRunningBridge(pod) || awaitsRestart);
   const hadBridge = pod.spec.ephemeralContainers?.some(({ name }) => name.startsWith(bridgePrefix)) === true;
   return hadBridge && injectedRevision(pod.metadata) === revision;
 }
