@@ -1,11 +1,11 @@
 // Moves several pods of a namespace, some at the same time. The other pods of a workload wait for its trial, and do not begin if a pod fails.
 // If another call takes over a pod, no further pod begins.
 import {
+  hasBridgeTo,
   hasLostBridge,
   hasRunningBridge,
   isOver,
   type Pod,
-  recordOf,
   type Step,
 } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
@@ -73,11 +73,8 @@ function inOrder(pods: readonly PodToMove[]): PodToMove[] {
 }
 
 /** Whether a bridge with the destination's proxy runs already, or no proxy serves the pod. The bridge of another move proves nothing. */
-function isResumed({ pod, move: { destination } }: PodToMove): boolean {
-  const { revision, image } = recordOf(pod) ?? {};
-  return (
-    hasLostBridge(pod) || (hasRunningBridge(pod) && revision === destination.revision && image === destination.image)
-  );
+function isResumed({ pod, move }: PodToMove): boolean {
+  return hasLostBridge(pod) || hasBridgeTo(pod, move.destination);
 }
 
 async function moveInTurn(

@@ -141,7 +141,7 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const proxy = new ProxyQuestions(new PodClient({ cluster, podHttp }, move), pod);
   const use = wanted.metrics.get(name) ?? (await proxy.readSize());
   const refusal =
-    bridgeRefusal(pod, use, destination.revision) ??
+    bridgeRefusal(pod, destination, use) ??
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
   const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);
@@ -153,7 +153,7 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
     (await readControllerRefusal(cluster, pod, move, wanted.nowMs)) ?? (await tryPatches(cluster, pod, move));
   if (ofCluster !== undefined) return refused(ofCluster);
   const warnings = [...lost, ...(await readWarnings(cluster, pod, move, wanted))];
-  const staying = warnings.some(({ code }) => code === 'bridge-stays') && stayingRefusal(pod, destination.revision);
+  const staying = warnings.some(({ code }) => code === 'bridge-stays') && stayingRefusal(pod, destination);
   if (staying && !(await proxy.isServing(destination))) return refused(staying);
   return { kind: 'moves', from: unchangedProxy(pod)?.revision ?? proxyRevision(pod.metadata) ?? '', move, warnings };
 }

@@ -22,7 +22,6 @@ const readyReportMs = 5000;
 export class Readiness {
   readonly #context: MoveContext;
   readonly #move: PodMove;
-  readonly #isRescue: boolean;
   #wasReady: boolean | undefined;
   #missingSinceMs: number | undefined;
   #lapses = 0;
@@ -31,7 +30,6 @@ export class Readiness {
   constructor(context: MoveContext, move: PodMove) {
     this.#context = context;
     this.#move = move;
-    this.#isRescue = move.isRescue === true;
   }
 
   /** Whether the pod was not ready with the new proxy when it was last seen. */
@@ -41,9 +39,10 @@ export class Readiness {
 
   observe(pod: Pod, { own, bridges }: Pick<HandoverFacts, 'own' | 'bridges'>): HandoverFacts['readiness'] {
     const { gate, nowMs, policy, proven } = this.#context;
+    const { isRescue = false } = this.#move;
     // Only the way back can begin with a pod that is not ready. A published pod was ready when an earlier call began.
-    this.#wasReady ??= !this.#isRescue || isPodReady(pod) || gate.publishes(pod.metadata.name);
-    const isMissing = this.#wasReady && own.isReady && (own.isNew || !this.#isRescue) && !isPodReady(pod);
+    this.#wasReady ??= !isRescue || isPodReady(pod) || gate.publishes(pod.metadata.name);
+    const isMissing = this.#wasReady && own.isReady && (own.isNew || !isRescue) && !isPodReady(pod);
     const isOnBridge =
       !own.isNew && own.isPending !== true && [own, ...bridges].every((each) => each.isNew || !each.isOpen);
     if (isMissing && isOnBridge && this.#missingSinceMs === undefined) this.#lapses++;
@@ -57,7 +56,7 @@ export class Readiness {
     if (!isMissing) return undefined;
     if (isOnBridge && this.#lapses >= mostLapses) return 'lost';
     if (missingMs < policy.startMs + recoveryMs(pod)) return 'missing';
-    return this.#isRescue ? undefined : 'lost';
+    return isRescue ? undefined : 'lost';
   }
 }
 

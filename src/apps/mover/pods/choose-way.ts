@@ -1,6 +1,6 @@
 // Finds the first way in which a pod can move. It changes nothing.
 import type { MoveResult } from '../../../core/progress/moves/index.ts';
-import type { Way } from '../../../core/rollout/fleet/index.ts';
+import { adviceToAdd, type Way } from '../../../core/rollout/fleet/index.ts';
 import { isPodReady, type Pod, proxyOf, type Refusal, recordOf } from '../../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../../core/std/errors.ts';
 import { withoutForeign } from '../../../core/workload/index.ts';
@@ -50,7 +50,7 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
   if (next.kind !== 'refused') return next;
   if (first.kind !== 'refused') return first;
   // A remedy must not advise to add the way that has just been refused.
-  const remedy = first.remedy.replace(/, or [^,]*add \S+ to mover\.ways.*/, '');
+  const remedy = first.remedy.replace(adviceToAdd[next.way], '');
   return {
     ...first,
     remedy,
@@ -100,9 +100,7 @@ function warningRefusal(warnings: readonly Problem[], request: Request, isBack: 
   const reverted = isBack ? undefined : warnings.find(({ code }) => code === 'service-reverted');
   if (reverted !== undefined) return { because: reverted.message, hint: reverted.hint ?? '' };
   const stays = warnings.find(({ code }) => code === 'bridge-stays');
-  return (
-    stays && { because: stays.message, hint: 'restart the workload, or for a Deployment add replace to mover.ways' }
-  );
+  return stays && { because: stays.message, hint: `restart the workload${adviceToAdd.replace}` };
 }
 
 async function tryReplace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {

@@ -1,11 +1,12 @@
 // Why a pod cannot be replaced before it is evicted.
+import { adviceToAdd } from '../../rollout/fleet/index.ts';
 import { isDeleted, isPodReady, type Pod, type Refusal } from '../../sidecar/handover/index.ts';
 import { asList, isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { isFinished, type Labels, selectorsByLabel, selects, workloadSelector } from '../../workload/index.ts';
 import { countOthers, type Deployment, type Observed, type ReplicaSet, setsOf } from './observed.ts';
 import { hashKey, isRecordable } from './record.ts';
 
-const hint = 'restart the workload, or add in-place to mover.ways in fairway.yml';
+const hint = `restart the workload${adviceToAdd['in-place']}`;
 
 export const notDeployment: Refusal = { because: 'only pods that a Deployment has created can be replaced', hint };
 

@@ -24,6 +24,7 @@ export {
   type UnlabelledRule,
 } from './fleet.ts';
 export {
+  adviceToAdd,
   defaultMover,
   type FleetMover,
   machineUpdateMs,

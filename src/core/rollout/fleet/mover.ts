@@ -14,6 +14,12 @@ export interface UpdateWindow {
 export const ways = ['in-place', 'replace'] as const;
 export type Way = (typeof ways)[number];
 
+/** The end of a hint, for a pod that the other way cannot move. */
+export const adviceToAdd: Readonly<Record<Way, string>> = {
+  'in-place': ', or add in-place to mover.ways in fairway.yml',
+  replace: ', or for a Deployment add replace to mover.ways',
+};
+
 export interface FleetMover {
   /** For pods. A number is the time within which they move, in milliseconds; `now` is 0. */
   readonly pace: 'off' | 'deadline' | number;

@@ -264,7 +264,7 @@ test('pods that start, end, are static or have too little memory do not move', (
   ];
   for (const [change, because] of cases) {
     const pod = injectedPod('1-25-2', change);
-    const refusal = podRefusal(pod) ?? bridgeRefusal(pod);
+    const refusal = podRefusal(pod) ?? bridgeRefusal(pod, destination);
     if (because === undefined) assert.equal(refusal, undefined);
     else assert.match(refusal?.because ?? '', because);
   }
@@ -281,7 +281,7 @@ test('measured memory decides about the room for a second proxy, if the cluster 
       ],
     };
     const pod = injectedPod('1-25-2', { spec: { containers: limited, initContainers: [] } });
-    return bridgeRefusal(pod, metrics)?.because;
+    return bridgeRefusal(pod, destination, metrics)?.because;
   };
   assert.equal(refusal('50Mi', '60Mi', '200Mi'), undefined);
   assert.match(refusal('390Mi', '300Mi') ?? '', /uses 690 of 800 MiB, .* needs 375 MiB/);
@@ -407,11 +407,14 @@ test('without an injector, a dry run returns the old proxy, which is not a desti
 test("both proxies must fit into the proxy's limit, with the size that Envoy reports", () => {
   const containers = [{ name: 'istio-proxy', resources: { limits: { memory: '512Mi' } } }];
   const gateway = injectedPod('1-25-2', { spec: { ...old.spec, initContainers: [], containers } });
-  const refusal = (answer: string) => bridgeRefusal(gateway, readProxySize(answer))?.because;
+  const refusal = (answer: string) => bridgeRefusal(gateway, destination, readProxySize(answer))?.because;
   assert.match(refusal('{"total_physical_bytes": "262144000"}') ?? '', /needs 776 MiB for both/);
   for (const answer of ['{"total_physical_bytes": "104857600"}', '{}', 'text'])
     assert.equal(refusal(answer), undefined);
-  assert.match(bridgeRefusal(gateway, { ...readProxySize('{}'), runsWasm: true })?.because ?? '', /Wasm modules/);
+  assert.match(
+    bridgeRefusal(gateway, destination, { ...readProxySize('{}'), runsWasm: true })?.because ?? '',
+    /Wasm modules/,
+  );
 });
 
 test('an Envoy whose health check was failed still counts as ready', () => {
@@ -430,8 +433,11 @@ test('a bridge that the kernel has killed is reported as a lack of memory', () =
 
 test('a memory limit of the whole pod needs room for two proxies and the application', () => {
   const spec = (memory: string) => ({ ...old.spec, resources: { limits: { memory } } });
-  assert.match(bridgeRefusal(injectedPod('1-25-2', { spec: spec('256Mi') }))?.because ?? '', /limit of 256 MiB/);
-  assert.equal(bridgeRefusal(injectedPod('1-25-2', { spec: spec('1Gi') })), undefined);
+  assert.match(
+    bridgeRefusal(injectedPod('1-25-2', { spec: spec('256Mi') }), destination)?.because ?? '',
+    /limit of 256 MiB/,
+  );
+  assert.equal(bridgeRefusal(injectedPod('1-25-2', { spec: spec('1Gi') }), destination), undefined);
 });
 
 test('a proxy does not restart if that would restart the application, stop its DNS, or run into the back-off', () => {

@@ -99,6 +99,7 @@ export {
 export { readinessChangedMs, recoveryMs, replicaRefusal, trialMs } from './readiness.ts';
 export {
   type Destination,
+  hasBridgeTo,
   hasLostBridge,
   hasUnfinishedCall,
   isDrained,

@@ -80,6 +80,12 @@ export function hasLostBridge(pod: Pod): boolean {
   return isDrained(pod) && !hasRunningBridge(pod);
 }
 
+/** Whether the running bridge belongs to a move to this proxy. Such a move starts no further bridge. */
+export function hasBridgeTo(pod: Pod, to: Pick<Destination, 'revision' | 'image'>): boolean {
+  const { revision, image } = recordOf(pod) ?? {};
+  return hasRunningBridge(pod) && revision === to.revision && image === to.image;
+}
+
 /** Whether a pod gets the proxy that it was created with. */
 export function isOriginal(record: MoveRecord | undefined, to: Pick<MoveRecord, 'revision' | 'image'>): boolean {
   return record !== undefined && record.from.revision === to.revision && record.from.image === to.image;

@@ -8,6 +8,7 @@ import { bridgeRefusal, busyBecause, moverRefusal, podRefusal } from './refusal.
 import { drainedAnnotations, injectedPod } from './testing/pod.ts';
 
 const time = '2027-01-04T00:00:00Z';
+const to = { revision: 'new', image: 'proxyv2:new', address: 'istiod-new:15012' };
 const ready = injectedPod('old');
 const unready: Pod = {
   ...ready,
@@ -85,8 +86,8 @@ test('a move that continues needs no memory for a third proxy', () => {
   const spec = { ...bridged.spec, resources: { limits: { memory: '512Mi' } } };
   const pod = annotated({ ...bridged, spec }, recordKey, JSON.stringify(record));
   const metrics = { metadata: pod.metadata, containers: [{ name: 'app', usage: { memory: '400Mi' } }] };
-  const isRefused = (revision: string): boolean => bridgeRefusal(pod, metrics, revision) !== undefined;
-  assert.deepEqual([isRefused('new'), isRefused('other')], [false, true]);
+  const isRefused = (change: object): boolean => bridgeRefusal(pod, { ...to, ...change }, metrics) !== undefined;
+  assert.deepEqual([{}, { revision: 'other' }, { image: 'proxyv2:newer' }].map(isRefused), [false, true, true]);
 });
 
 const sockets = '/var/run/secrets/workload-spiffe-uds';
@@ -105,8 +106,8 @@ for (const [what, mountPath, volume, isShared, isRefused] of [
       initContainers: [{ name: proxyName, volumeMounts }],
       volumes: [{ name: 'v', ...volume }],
     };
-    assert.equal(bridgeRefusal({ ...ready, spec })?.because.includes(mountPath), isRefused || undefined);
-    assert.equal(bridgeRefusal({ ...bridged, spec: { ...bridged.spec, ...spec } }), undefined);
+    assert.equal(bridgeRefusal({ ...ready, spec }, to)?.because.includes(mountPath), isRefused || undefined);
+    assert.equal(bridgeRefusal({ ...bridged, spec: { ...bridged.spec, ...spec } }, to), undefined);
   });
 
 for (const [kind, restartPolicy, isRefused] of [
@@ -118,7 +119,7 @@ for (const [kind, restartPolicy, isRefused] of [
   test(`a pod of a ${kind} with restartPolicy ${restartPolicy} ${isRefused ? 'does not move' : 'moves'}`, () => {
     const metadata = { name: 'a', ownerReferences: [{ kind, name: 'a', controller: true }] };
     const pod = { ...ready, metadata, spec: { ...ready.spec, restartPolicy } };
-    assert.equal(bridgeRefusal(pod)?.because.includes('backoffLimit'), isRefused || undefined);
+    assert.equal(bridgeRefusal(pod, to)?.because.includes('backoffLimit'), isRefused || undefined);
   });
 
 for (const [key, value, isRefused] of [
@@ -130,7 +131,7 @@ for (const [key, value, isRefused] of [
   ['proxy.istio.io/config', 'concurrency: 2', false],
 ] as const)
   test(`a pod with the annotation ${key}=${value} ${isRefused ? 'does not move' : 'moves'}`, () => {
-    assert.equal(bridgeRefusal(annotated(ready, key, value))?.because.includes(key), isRefused || undefined);
+    assert.equal(bridgeRefusal(annotated(ready, key, value), to)?.because.includes(key), isRefused || undefined);
   });
 
 for (const [seconds, isRefused] of [
@@ -139,5 +140,5 @@ for (const [seconds, isRefused] of [
 ] as const)
   test(`a pod whose proxy sleeps for ${seconds} s in its hook ${isRefused ? 'is refused' : 'can move'}`, () => {
     const containers = [{ name: proxyName, lifecycle: { preStop: { sleep: { seconds } } } }];
-    assert.equal(bridgeRefusal({ ...ready, spec: { containers } }) !== undefined, isRefused);
+    assert.equal(bridgeRefusal({ ...ready, spec: { containers } }, to) !== undefined, isRefused);
   });

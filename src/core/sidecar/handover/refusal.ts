@@ -15,7 +15,7 @@ import {
   proxyStatusOf,
 } from './pod.ts';
 import { longestGraceSeconds, longestMoveMs } from './policy.ts';
-import { isDrained, recordOf } from './record.ts';
+import { type Destination, hasBridgeTo, isDrained, recordOf } from './record.ts';
 import { configOf } from './variables.ts';
 
 const mirrorKey = 'kubernetes.io/config.mirror';
@@ -41,28 +41,22 @@ export function podRefusal(pod: Pod, isRescue = false): Refusal | undefined {
 /**
  * Undefined if the pod can run a bridge and restart its proxy. This matters only for a pod that has to move.
  * @param use its memory, if that is known
- * @param revision where it moves
  */
-export function bridgeRefusal(pod: Pod, use?: MemoryUse, revision?: string): Refusal | undefined {
-  const memory = hasBridgeTo(pod, revision) ? undefined : memoryRefusal(pod, use);
+export function bridgeRefusal(pod: Pod, to: Destination, use?: MemoryUse): Refusal | undefined {
+  const memory = hasBridgeTo(pod, to) ? undefined : memoryRefusal(pod, use);
   return (
     jobRefusal(pod) ?? hookRefusal(pod) ?? portRefusal(pod) ?? settingsRefusal(pod) ?? socketRefusal(pod) ?? memory
   );
 }
 
 /** For a move whose bridge would stay. A bridge that shares sockets gets its certificates from the other bridge, which the move ends. */
-export function stayingRefusal(pod: Pod, revision: string): Refusal | undefined {
-  if (hasBridgeTo(pod, revision) || !wouldShareSockets(pod)) return undefined;
+export function stayingRefusal(pod: Pod, to: Destination): Refusal | undefined {
+  if (hasBridgeTo(pod, to) || !wouldShareSockets(pod)) return undefined;
   return {
     because:
       'its next proxy would have to stay, but could not renew its certificate beside the proxies of earlier moves',
     hint: 'replace the pod, or release any hold and finish its last move first',
   };
-}
-
-/** A move that continues starts no further proxy. */
-function hasBridgeTo(pod: Pod, revision: string | undefined): boolean {
-  return hasRunningBridge(pod) && revision === recordOf(pod)?.revision;
 }
 
 /**
