@@ -32,7 +32,7 @@ export interface Pending extends Route {
   readonly uid?: string | undefined;
   /** The controller of the pods' ReplicaSet is not known yet. The pods wait, because that workload may be stopped. */
   readonly isOwnerUnread?: true;
-  /** Names by uid. It is empty while a StatefulSet replaces a pod (`Vacancies`). */
+  /** Names by uid. It is empty while a workload replaces a pod (`Vacancies`). */
   readonly pods: ReadonlyMap<string, string>;
   readonly reason: (typeof reasons)[number];
   /** The pod is in the middle of a move, but a hold or a rollback now wants another revision. */

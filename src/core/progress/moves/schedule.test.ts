@@ -45,6 +45,7 @@ class Cluster {
   nowMs = startMs;
   schedule = firstSchedule(undefined, startMs - dayMs);
   wanted = newer;
+  kind = 'StatefulSet';
   labelled: string | undefined;
   readonly crashed = new Set<string>();
   rules: MoveRules;
@@ -63,7 +64,7 @@ class Cluster {
   put(uid: string, revision: string, more: Labels = {}, ending = {}): void {
     const [namespace = '', name = ''] = uid.split('/');
     const annotations = { [injectionStatusKey]: JSON.stringify({ revision }), ...more };
-    const ownerReferences = name === '' ? [] : [{ kind: 'StatefulSet', name, controller: true }];
+    const ownerReferences = name === '' ? [] : [{ kind: this.kind, name, controller: true }];
     for (const copy of [this.index, this.vacancies])
       copy.put({ metadata: { uid, name: uid, namespace, annotations, ownerReferences, ...ending } });
   }
@@ -249,13 +250,17 @@ for (const [where, pods] of [
     assert.deepEqual([cluster.pass(), cluster.schedule.stops], [[first], []]);
   });
 
-for (const [next, afterMs, expected] of [
-  [older, 59_000, [older]],
-  [older, 60_000, []],
-  [newer, 2000, []],
+for (const [kind, successor, next, afterMs, expected] of [
+  ['StatefulSet', 'a/w/0', older, 59_000, [older]],
+  ['StatefulSet', 'a/w/0', older, 60_000, []],
+  ['StatefulSet', 'a/w/0', newer, 2000, []],
+  ['DaemonSet', 'a/w/x', older, 59_000, [older]],
+  ['DaemonSet', 'a/w/x', newer, 2000, []],
 ] as const)
-  test(`a StatefulSet whose next pod has ${next} after ${afterMs} ms has ${expected.length} failures`, () => {
-    const cluster = new Cluster({}, ['a/w/0']);
+  test(`a ${kind} whose next pod has ${next} after ${afterMs} ms has ${expected.length} failures`, () => {
+    const cluster = new Cluster({}, []);
+    cluster.kind = kind;
+    cluster.put('a/w/0', older);
     const froms = () => cluster.schedule.stops.map(({ from }) => from);
     cluster.pass();
     cluster.end(failed);
@@ -269,7 +274,7 @@ for (const [next, afterMs, expected] of [
     assert.deepEqual([cluster.pass(3_600_000), froms()], [[], [older]]);
     for (const copy of [cluster.index, cluster.vacancies]) copy.remove('a/w/0');
     assert.deepEqual(cluster.pass(afterMs), []);
-    cluster.put('a/w/0', next);
+    cluster.put(successor, next);
     cluster.pass();
     assert.deepEqual(froms(), expected);
   });

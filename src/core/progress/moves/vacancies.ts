@@ -1,12 +1,11 @@
-// Pods of StatefulSets that are deleted and have no successor yet. A StatefulSet creates it only when the old pod is gone.
+// Pods of StatefulSets and DaemonSets that are deleted and have no successor yet. Both create it only when the old pod is gone.
 // Until then, a failed move must stay in the Mesh, so that Krispr gives the successor the old revision.
 import { injectionStatusKey, ownerOf, proxyRevision, revisionBeforeMove } from '../../workload/index.ts';
 import { type IndexedObject, type Replicas, replicasLike } from './pod-index.ts';
 
-/** From the end of a pod's containers. After that time, the StatefulSet was probably scaled down or deleted. */
+/** From the end of a pod's containers. After that time, the workload was probably scaled down or deleted. */
 const successorMs = 60_000;
 
-/** A place is namespace/name of a pod, which its successor has too. */
 export class Vacancies {
   /** By uid. */
   readonly #terminating = new Map<string, { readonly place: string; readonly group: Replicas }>();
@@ -20,9 +19,10 @@ export class Vacancies {
 
   put({ metadata }: IndexedObject): void {
     const { namespace, name, uid, deletionTimestamp, ownerReferences = [] } = metadata;
-    const place = `${namespace}/${name}`;
+    const place = placeOf(metadata);
+    if (place === undefined) return;
     this.#ended.delete(place);
-    if (deletionTimestamp === undefined || ownerOf({ metadata })?.kind !== 'StatefulSet') return;
+    if (deletionTimestamp === undefined) return;
     const revision = revisionBeforeMove(metadata) || proxyRevision(metadata);
     if (revision === undefined || metadata.annotations?.[injectionStatusKey] === undefined) return;
     const annotations = { [injectionStatusKey]: JSON.stringify({ revision }) };
@@ -50,4 +50,11 @@ export class Vacancies {
       this.#ended.delete(place);
     }
   }
+}
+
+/** What a pod has in common with its successor. Undefined for other kinds, which do not wait until the old pod is gone. */
+function placeOf(metadata: IndexedObject['metadata']): string | undefined {
+  const { kind, name } = ownerOf({ metadata }) ?? {};
+  if (kind === 'StatefulSet') return `${metadata.namespace}/Pod/${metadata.name}`;
+  return kind === 'DaemonSet' ? `${metadata.namespace}/${kind}/${name}` : undefined;
 }
