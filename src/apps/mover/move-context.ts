@@ -19,7 +19,7 @@ export interface PodMove extends PodName {
   /** For the way back, a rollback or a hold. */
   readonly isRescue?: boolean;
   /** The mover continues an upgrade of an earlier leader. If that has failed, it is not repeated. */
-  readonly wasInterrupted?: boolean;
+  readonly continuesUpgrade?: boolean;
   /** On its way back, a gateway may lose ports and hosts (`--allow-config-loss`). */
   readonly mayLoseHosts?: boolean;
 }

@@ -181,11 +181,11 @@ for (const [when, faults, atMs, expected, isRescue = false] of deletions)
     assert.deepEqual([resultOf(outcome, undefined, { isRescue }).kind, context.nowMs() >= atMs], [expected, true]);
   });
 
-for (const [wasInterrupted, bridges] of [
+for (const [continuesUpgrade, bridges] of [
   [true, 1],
   [false, 2],
 ] as const)
-  test(`${wasInterrupted ? 'the next leader does not repeat' : 'the command repeats'} a failed move whose bridge still drains`, async () => {
+  test(`${continuesUpgrade ? 'the next leader does not repeat' : 'the command repeats'} a failed move whose bridge still drains`, async () => {
     const pod = new SimulatedPod({
       hasProbe: true,
       active: 1,
@@ -193,8 +193,8 @@ for (const [wasInterrupted, bridges] of [
     });
     const context = pod.context();
     await assert.rejects(movePod(context, pod.move, () => assert.ok(context.nowMs() < 150_000)));
-    const { kind } = await movePod(pod.context(), { ...pod.move, wasInterrupted }, () => {});
-    assert.deepEqual([kind, pod.bridges, pod.open], [wasInterrupted ? 'failed' : 'done', bridges, [ownAdminPort]]);
+    const { kind } = await movePod(pod.context(), { ...pod.move, continuesUpgrade }, () => {});
+    assert.deepEqual([kind, pod.bridges, pod.open], [continuesUpgrade ? 'failed' : 'done', bridges, [ownAdminPort]]);
   });
 
 test('a trial still counts after the bridge has waited for long connections', async () => {

@@ -59,7 +59,7 @@ export class PodWatch {
       bridges,
       readiness: this.#readiness.observe(pod, { own, bridges }),
     };
-    this.#failed ??= passingFailure(seen) ?? (this.#move.wasInterrupted ? earlierFailure(seen) : undefined);
+    this.#failed ??= passingFailure(seen) ?? (this.#move.continuesUpgrade ? earlierFailure(seen) : undefined);
     return { ...seen, failedPullMs, resumedMs: this.#resumedMs(), failure: this.#failed ?? unexpectedEnd(pod, call) };
   }
 

@@ -103,6 +103,13 @@ test('a pod whose bridge ends while the new injector is down gets its first prox
   assert.deepEqual([recordOf(pod), pod.open], [undefined, [15000]]);
 });
 
+test('a pod whose bridge has crashed goes to the revision of a hold', async () => {
+  const { pod, move } = await stoppedUpgrade();
+  pod.crashBridge();
+  const { kind } = await move({ reason: 'crashed', to: 'third', isRecalled: true });
+  assert.deepEqual([kind, recordOf(pod)?.revision, pod.open], ['moved', 'third', [15000]]);
+});
+
 for (const [image, expected] of [
   ['proxyv2:fixed', 'proxyv2:fixed'],
   ['proxyv2:missing', 'proxyv2:old'],

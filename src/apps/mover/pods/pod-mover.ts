@@ -95,10 +95,10 @@ export class PodMover {
     // Otherwise a move that has been stopped would leave the pod on its bridge.
     if (isRecalled && choice.kind === 'refused')
       choice = await chooseWay(this.#context, pod, { ...request, to: recorded });
-    const wasInterrupted = move.reason === 'interrupted' && !isRescue && !wasRescue;
+    const continuesUpgrade = move.reason === 'interrupted' && !isRescue && !wasRescue;
     if (choice.kind === 'in-place')
       return withRevision(
-        await this.#inPlaceOrFirst(client, { ...choice.move, wasInterrupted }, options),
+        await this.#inPlaceOrFirst(client, { ...choice.move, continuesUpgrade }, options),
         choice.move,
         wanted,
       );

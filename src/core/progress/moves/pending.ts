@@ -131,8 +131,9 @@ function urgencyOf(
   target: Target | undefined,
   rules: MoveRules,
 ): Pick<Pending, 'isRecalled' | 'isHeld' | 'hasCrashed'> {
+  const hasBegun = reason === 'interrupted' || reason === 'crashed';
   return {
-    ...(reason === 'interrupted' && mustLeave(group, target, rules) && { isRecalled: true }),
+    ...(hasBegun && mustLeave(group, target, rules) && { isRecalled: true }),
     ...(target?.isHeld && { isHeld: true }),
     ...(group.hasCrashed && { hasCrashed: true }),
   };

@@ -255,7 +255,8 @@ for (const [kind, successor, next, afterMs, expected] of [
   ['StatefulSet', 'a/w/0', older, 60_000, []],
   ['StatefulSet', 'a/w/0', newer, 2000, []],
   ['DaemonSet', 'a/w/x', older, 59_000, [older]],
-  ['DaemonSet', 'a/w/x', newer, 2000, []],
+  ['DaemonSet', 'a/w/x', newer, 2000, [older]],
+  ['DaemonSet', 'a/w/x', newer, 60_000, []],
 ] as const)
   test(`a ${kind} whose next pod has ${next} after ${afterMs} ms has ${expected.length} failures`, () => {
     const cluster = new Cluster({}, []);
@@ -277,6 +278,31 @@ for (const [kind, successor, next, afterMs, expected] of [
     cluster.put(successor, next);
     cluster.pass();
     assert.deepEqual(froms(), expected);
+  });
+
+test('the failure of an earlier move to another revision does not stop a hold', () => {
+  const cluster = new Cluster({}, ['held/w/0'], newer);
+  cluster.put('held/w/1', newer, { [moverKey]: 'moving' });
+  cluster.wanted = older;
+  assert.deepEqual(cluster.pass(), ['held/w/1']);
+  cluster.end({ ...failed, to: newer });
+  cluster.put('held/w/1', older);
+  assert.deepEqual(cluster.pass(), ['held/w/0']);
+});
+
+for (const [namespace, expected] of [
+  ['held', true],
+  ['a', undefined],
+] as const)
+  test(`a pod of the namespace ${namespace} whose bridge has crashed leaves its revision at once: ${expected}`, () => {
+    const cluster = new Cluster({ pace: 'deadline' }, []);
+    cluster.put(`${namespace}/w/0`, newer, { [moverKey]: 'bridged' });
+    cluster.crashed.add(`${namespace}/w/0`);
+    cluster.wanted = older;
+    assert.deepEqual(
+      cluster.pending.map(({ reason, isRecalled }) => [reason, isRecalled]),
+      [['crashed', expected]],
+    );
   });
 
 test('the failure of an interrupted upgrade names the revision before it', () => {

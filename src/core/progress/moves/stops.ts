@@ -48,7 +48,10 @@ export function remainingStops(stops: readonly Stop[], pending: readonly Pending
   });
 }
 
-export function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResult, nowMs: number): readonly Stop[] {
+export function stopsAfter(stops: readonly Stop[], begun: Move, result: MoveResult, nowMs: number): readonly Stop[] {
+  // The failure of an earlier move must not stop moves to the revision that is wanted now, such as that of a hold.
+  const earlier = result.kind === 'failed' ? result.to : undefined;
+  const move = { ...begun, to: earlier ?? begun.to };
   const before = stops.find((stop) => stopKey(stop) === stopKey(move));
   if (result.kind === 'later') return stops;
   const isReplaced = before?.keptUntil !== undefined && result.kind === 'failed';
@@ -59,7 +62,7 @@ export function stopsAfter(stops: readonly Stop[], move: Move, result: MoveResul
   // On the way back, the revision that the pod leaves is the likelier cause.
   if (result.hasEnded === true && move.isBackward) return stops;
   const [message, remedy] = [shortened(`${pod.name}: ${result.because}`), shortened(remedyOf(move, result))];
-  const from = result.kind === 'failed' ? validRevisionName(move.from) : undefined;
+  const from = result.kind === 'failed' && earlier === undefined ? validRevisionName(move.from) : undefined;
   const keptUntil = result.hasEnded === true ? formatRfc3339(nowMs + dayMs) : undefined;
   const more = withoutUndefined({ cause: result.cause, from, keptUntil });
   return [...others, { namespace, kind, name, to, because: `move-${result.kind}`, message, remedy, ...more }];

@@ -1,4 +1,4 @@
-// Pods of StatefulSets and DaemonSets that are deleted and have no successor yet. Both create it only when the old pod is gone.
+// Pods of StatefulSets and DaemonSets that are deleted and have no successor yet. These controllers create the successor only when the old pod is gone.
 // Until then, a failed move must stay in the Mesh, so that Krispr gives the successor the old revision.
 import { injectionStatusKey, ownerOf, proxyRevision, revisionBeforeMove } from '../../workload/index.ts';
 import { type IndexedObject, type Replicas, replicasLike } from './pod-index.ts';
@@ -22,8 +22,7 @@ export class Vacancies {
     const place = placeOf(metadata);
     if (place === undefined) return;
     this.#ended.delete(place);
-    if (deletionTimestamp === undefined) return;
-    const revision = revisionBeforeMove(metadata) || proxyRevision(metadata);
+    const revision = deletionTimestamp && oldRevision(metadata);
     if (revision === undefined || metadata.annotations?.[injectionStatusKey] === undefined) return;
     const annotations = { [injectionStatusKey]: JSON.stringify({ revision }) };
     const group = replicasLike({ namespace, name, uid, ownerReferences, annotations }, revision);
@@ -35,6 +34,8 @@ export class Vacancies {
     if (pod === undefined) return;
     this.#terminating.delete(uid);
     this.#forgetOld();
+    // A key that is set again would keep its position.
+    this.#ended.delete(pod.place);
     this.#ended.set(pod.place, { untilMs: this.#nowMs() + successorMs, group: pod.group });
   }
 
@@ -52,9 +53,16 @@ export class Vacancies {
   }
 }
 
-/** What a pod has in common with its successor. Undefined for other kinds, which do not wait until the old pod is gone. */
+/**
+ * What a pod has in common with its successor. Undefined for other kinds, which do not wait until the old pod is gone.
+ * The successor of a DaemonSet's pod has another name. So any pod with the old revision counts, because it keeps the failure too.
+ */
 function placeOf(metadata: IndexedObject['metadata']): string | undefined {
   const { kind, name } = ownerOf({ metadata }) ?? {};
-  if (kind === 'StatefulSet') return `${metadata.namespace}/Pod/${metadata.name}`;
-  return kind === 'DaemonSet' ? `${metadata.namespace}/${kind}/${name}` : undefined;
+  if (kind === 'StatefulSet') return `${metadata.namespace}/${metadata.name}`;
+  return kind === 'DaemonSet' ? `${metadata.namespace}/${name}/${oldRevision(metadata)}` : undefined;
+}
+
+function oldRevision(metadata: IndexedObject['metadata']): string | undefined {
+  return revisionBeforeMove(metadata) || proxyRevision(metadata);
 }

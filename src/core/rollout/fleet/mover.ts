@@ -14,7 +14,7 @@ export interface UpdateWindow {
 export const ways = ['in-place', 'replace'] as const;
 export type Way = (typeof ways)[number];
 
-/** The end of a hint, for a pod that the other way cannot move. */
+/** The end of a hint that advises adding this way. */
 export const adviceToAdd: Readonly<Record<Way, string>> = {
   'in-place': ', or add in-place to mover.ways in fairway.yml',
   replace: ', or for a Deployment add replace to mover.ways',

@@ -73,12 +73,12 @@ export function passingFailure({ bridges, readiness }: HandoverFacts): string | 
   );
 }
 
-/** A new bridge is closed while the old proxy serves only after a failure. It can then drain for minutes. */
+/** After a failure, the new bridge is closed and can drain for minutes. A hold that was released meanwhile leaves the same state. */
 export function earlierFailure({ own, bridges }: HandoverFacts): string | undefined {
   const ofMove = bridges.filter(({ isNew }) => isNew);
-  const hasFailed =
-    own.isOpen && own.isReady && !own.isNew && ofMove.length > 0 && !ofMove.some(({ isOpen }) => isOpen);
-  return hasFailed ? 'the move had failed before it was interrupted' : undefined;
+  const name = ofMove.some(({ isOpen }) => isOpen) ? undefined : ofMove.at(-1)?.name;
+  if (name === undefined || !own.isOpen || !own.isReady || own.isNew) return undefined;
+  return `the move had failed or was being undone when it was interrupted; see the log of the container ${name}`;
 }
 
 /** Why the pod's own proxy gets its old image again. */
