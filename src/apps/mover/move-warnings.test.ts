@@ -38,3 +38,19 @@ for (const [what, metadata, isWarned] of [
     });
     assert.equal((await codesOf(send, false)).includes('service-reverted'), isWarned);
   });
+
+for (const [controller, operation, isWarned] of [
+  [true, 'Update', true],
+  [true, 'Apply', false],
+  [false, 'Update', false],
+] as const)
+  test(`a Service of an owner with controller=${controller} and the operation ${operation} is ${isWarned ? 'a' : 'no'} risk`, async () => {
+    const managedFields = [{ manager: 'manager', operation, fieldsV1: { 'f:metadata': { 'f:ownerReferences': {} } } }];
+    const metadata = { name: 'web', managedFields, ownerReferences: [{ kind: 'Redis', name: 'cache', controller }] };
+    const services = [{ metadata, spec: { selector: { app: 'web' } } }];
+    const send: Cluster['send'] = async ({ path }) => ({
+      status: 200,
+      body: { items: path.endsWith('/services') ? services : [] },
+    });
+    assert.equal((await codesOf(send, false)).includes('service-reverted'), isWarned);
+  });
