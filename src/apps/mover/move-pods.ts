@@ -1,20 +1,13 @@
 // Moves several pods of a namespace, some at the same time. The other pods of a workload wait for its trial, and do not begin if a pod fails.
 // If another call takes over a pod, no further pod begins.
-import {
-  hasBridgeTo,
-  hasLostBridge,
-  hasRunningBridge,
-  isOver,
-  type Pod,
-  type Step,
-} from '../../core/sidecar/handover/index.ts';
+import { hasRunningBridge, isOver, type Pod, type Refusal, type Step } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { podOwnerKey } from '../../core/workload/index.ts';
 import { pause } from './handover.ts';
 import { type MoveContext, type Outcome, type PodMove } from './move-context.ts';
 import { movePod } from './move-pod.ts';
 import { PodClient } from './pod-client.ts';
-import { readReplicaRefusal } from './readiness.ts';
+import { isResumed, podReader, readReplicaRefusal } from './replicas.ts';
 import { readControllerRefusal } from './restart-obstacles.ts';
 
 export interface PodToMove {
@@ -23,7 +16,7 @@ export interface PodToMove {
 }
 
 /** It is also `stopped` if the cluster refused a request or did not answer, or if Fairway has a bug. A later call continues. */
-export type PodResult = Outcome | { readonly kind: 'skipped'; readonly because: string };
+export type PodResult = Outcome | ({ readonly kind: 'skipped' } & Refusal);
 
 export interface MovePodsOptions {
   /** The most pods that move at the same time. */
@@ -68,13 +61,8 @@ function inOrder(pods: readonly PodToMove[]): PodToMove[] {
     Array.from(Map.groupBy(pods, ({ pod }) => podOwnerKey(pod.metadata)).values(), ([first]) => first),
   );
   const rankOf = (each: PodToMove): number =>
-    isResumed(each) ? 0 : (hasRunningBridge(each.pod) ? 2 : 4) - Number(firsts.has(each));
+    isResumed(each.pod, each.move) ? 0 : (hasRunningBridge(each.pod) ? 2 : 4) - Number(firsts.has(each));
   return pods.toSorted((a, b) => rankOf(a) - rankOf(b));
-}
-
-/** Whether a bridge with the destination's proxy runs already, or no proxy serves the pod. The bridge of another move proves nothing. */
-function isResumed({ pod, move }: PodToMove): boolean {
-  return hasLostBridge(pod) || hasBridgeTo(pod, move.destination);
 }
 
 async function moveInTurn(
@@ -84,7 +72,7 @@ async function moveInTurn(
   options: MovePodsOptions,
 ): Promise<PodResult> {
   const owner = podOwnerKey(pod.metadata);
-  while (trials.has(owner) && move.isRescue !== true && !isResumed({ pod, move })) await pause(context);
+  while (trials.has(owner) && move.isRescue !== true && !isResumed(pod, move)) await pause(context);
   const because = options.signal.aborted ? 'interrupted' : (stops.get(anyOwner) ?? stops.get(owner));
   if (because !== undefined) return { kind: 'skipped', because };
   const isTrial = !trials.has(owner) && context.proven.needsTrial(pod, move, context.nowMs());
@@ -100,10 +88,10 @@ async function moveInTurn(
 async function moveOne(context: MoveContext, { pod, move }: PodToMove, options: MovePodsOptions): Promise<PodResult> {
   const obstacle = await options.readObstacle?.(move);
   if (obstacle !== undefined) return { kind: 'skipped', because: obstacle };
-  const refusal = isResumed({ pod, move }) ? undefined : await readReplicaRefusal(context.cluster, pod, move);
-  if (refusal !== undefined) return { kind: 'skipped', because: refusal.because };
-  const late = await readLateRefusal(context, { pod, move });
-  if (late !== undefined) return { kind: 'skipped', because: late.because };
+  const refusal =
+    (await readReplicaRefusal(pod, move, podReader(context.cluster, move.namespace))) ??
+    (await readLateRefusal(context, { pod, move }));
+  if (refusal !== undefined) return { kind: 'skipped', ...refusal };
   return await movePod(context, { ...move, uid: pod.metadata.uid }, (step) => options.onStep(move.name, step));
 }
 

@@ -1,16 +1,5 @@
 // Watches whether pods stay ready with their new proxy.
-import {
-  type HandoverFacts,
-  isPodReady,
-  type Pod,
-  type Refusal,
-  recoveryMs,
-  replicaRefusal,
-} from '../../core/sidecar/handover/index.ts';
-import { controllerKey } from '../../core/workload/index.ts';
-import type { Cluster } from '../../ports/cluster.ts';
-import { leanPod } from './lean-objects.ts';
-import { listAt } from './list-at.ts';
+import { type HandoverFacts, isPodReady, type Pod, recoveryMs } from '../../core/sidecar/handover/index.ts';
 import type { MoveContext, PodMove } from './move-context.ts';
 
 /** A pod that gets unready this often while only the bridge serves would sooner or later pass its trial by chance. */
@@ -58,11 +47,4 @@ export class Readiness {
     if (missingMs < policy.startMs + recoveryMs(pod)) return 'missing';
     return isRescue ? undefined : 'lost';
   }
-}
-
-/** Why a pod must not follow the other replicas of its workload. Nothing stops the way back. */
-export async function readReplicaRefusal(cluster: Cluster, pod: Pod, move: PodMove): Promise<Refusal | undefined> {
-  if (move.isRescue === true || controllerKey(pod.metadata) === undefined) return undefined;
-  const pods = await listAt(cluster, `/api/v1/namespaces/${move.namespace}/pods`, leanPod);
-  return replicaRefusal(pod, move.destination.revision, pods);
 }

@@ -60,7 +60,7 @@ export class Report {
     const { because, hint } = prepared.refusal;
     this.#unmoved++;
     this.#line(`${this.#prefix}${pod}: cannot move: ${because}`);
-    if (hint !== undefined) this.#line(`  hint: ${withAccess(hint, this.#choice)}`);
+    this.#hint(hint);
   }
 
   wouldMove(count: number, all: number): void {
@@ -85,6 +85,7 @@ export class Report {
     this.#hasFailed ||= result.kind === 'failed' || result.kind === 'stopped';
     const seconds = Math.round((this.#io.nowMs() - (this.#startedMs.get(pod) ?? this.#io.nowMs())) / 1000);
     this.#line(`${this.#prefix}${pod}: ${resultText(result, this.#routes.get(pod) ?? { from: '', to: '' }, seconds)}`);
+    if (result.kind === 'skipped') this.#hint(result.hint);
   }
 
   /** The number of pods whose move has begun. */
@@ -133,6 +134,10 @@ export class Report {
     const errors = reports.flatMap((each) => (each.error === undefined ? [] : each.#namespace));
     if (errors.length > 0) parts.push(`errors in ${pluralize(errors.length, 'namespace')} (${listNames(errors)})`);
     return `total of ${pluralize(reports.length, 'namespace')}: ${parts.join(', ')}`;
+  }
+
+  #hint(hint: string | undefined): void {
+    if (hint !== undefined) this.#line(`  hint: ${withAccess(hint, this.#choice)}`);
   }
 
   /** Most warnings are the same for all pods. */

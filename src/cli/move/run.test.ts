@@ -152,3 +152,20 @@ for (const [flags, first, isRefused] of [
     const { stdout } = await capture(`move --kubeconfig kubeconfig --dry-run --back ${flags}`.split(' '), { cwd });
     assert.equal(stdout.includes('it was rolled back'), isRefused, stdout);
   });
+
+test('a dry run and a move name the unready replica that stops a pod, with a hint', async (t) => {
+  const ownerReferences = [{ kind: 'ReplicaSet', name: 'web', uid: 'u', controller: true }];
+  const pods = [
+    injectedPod('old', { metadata: { name: 'web-1', ownerReferences } }),
+    injectedPod('new', { metadata: { name: 'web-2', ownerReferences }, status: { conditions: [] } }),
+  ];
+  const { cwd } = await serveCluster(t, ({ url = '', method }, response) =>
+    response.end(
+      JSON.stringify(method === 'POST' ? injectedPod('new') : { items: /\/pods(?:\?|$)/.test(url) ? pods : [] }),
+    ),
+  );
+  for (const flags of ['', ' --dry-run']) {
+    const { stdout, stderr } = await capture(`move --kubeconfig kubeconfig -n a --to new${flags}`.split(' '), { cwd });
+    assert.match(stdout, /^web-1: .*web-2 was created with new and is not ready\n {2}hint: /m, stdout + stderr);
+  }
+});

@@ -32,6 +32,7 @@ import { allowConfigLoss, refuseConfigLoss } from './config-loss.ts';
 import type { MoveFlags } from './flags.ts';
 import { readHoldObstacle, readWanted } from './holds.ts';
 import { type Interruptions, interruptions } from './interruptions.ts';
+import { withReplicaRefusals } from './replica-refusals.ts';
 import { Report } from './report.ts';
 import { type Candidate, RevisionWarnings } from './revision-warnings.ts';
 import { type CallRules, readCallRules, unknownRevision } from './rules.ts';
@@ -124,7 +125,8 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const metrics = await readMetrics(cluster, namespace);
   const stuck = await readStuckPods(cluster, namespace, io.nowMs());
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, stuck, isRetired: read?.rules.isRetired };
-  const candidates = await inBatches(pods, (pod) => prepare(pod, wanted, call, io));
+  const all = await inBatches(pods, (pod) => prepare(pod, wanted, call, io));
+  const candidates = flags.dryRun === true ? await withReplicaRefusals(cluster, namespace, all) : all;
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? pod.metadata.name : []));
   writeProblems(await readAutoscalerWarnings(cluster, namespace, moving).catch(skipIfTransient), io);
   if (!isBack) writeProblems(await call.warnings.ofSettings(candidates), io);

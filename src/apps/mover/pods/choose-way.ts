@@ -8,9 +8,9 @@ import { lostObjects } from '../lost-objects.ts';
 import type { PodMove } from '../move-context.ts';
 import type { Access } from '../pod-client.ts';
 import { preparePod, type Wanted } from '../prepare.ts';
-import { readReplicaRefusal } from '../readiness.ts';
 import { withWayOut } from '../refusals.ts';
 import { replaceRefusal, youngLabel } from '../replace-pod.ts';
+import { podReader, readReplicaRefusal } from '../replicas.ts';
 
 export interface WayContext extends Access {
   readonly nowMs: () => number;
@@ -78,7 +78,7 @@ async function tryInPlace(context: WayContext, pod: Pod, request: Request): Prom
   if (prepared.kind === 'refused') return refused('in-place', prepared.refusal);
   const refusal =
     warningRefusal(prepared.warnings, request, isBack) ??
-    (hasBegun ? undefined : await readReplicaRefusal(cluster, pod, prepared.move));
+    (hasBegun ? undefined : await readReplicaRefusal(pod, prepared.move, podReader(cluster, namespace)));
   if (refusal !== undefined) return refused('in-place', refusal);
   return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid } };
 }

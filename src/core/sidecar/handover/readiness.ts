@@ -51,7 +51,8 @@ export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[])
   const isJob = pod.spec.restartPolicy === 'Never';
   const moved = others.filter((each) => hasMovedTo(each, revision) && !(isJob && hasRunningBridge(each)));
   const created = isJob ? [] : others.filter((each) => runsAsCreatedWith(each, revision));
-  const hint = 'find the cause with `kubectl describe pod`; if it is the new revision, go back';
+  const hint =
+    'find the cause with `kubectl describe pod`; if it is the new revision, go back; otherwise repair or delete that pod';
   const unready = moved.find((each) => !isPodReady(each));
   if (unready) return { because: `${unready.metadata.name} has moved to ${revision} and is not ready`, hint };
   const [first] = moved.length > 0 || created.some(isPodReady) ? [] : created;
