@@ -38,7 +38,11 @@ export function podHttp(config: KubeConfig, timeoutMs = 10_000): PodHttp {
 }
 
 function failureOf({ namespace, pod, port, path }: PodRequest, cause: unknown, hasTimedOut: boolean): TransientError {
-  return new TransientError(`${namespace}/${pod}:${port}${path}: ${reasonOf(cause)}`, { cause, hasTimedOut });
+  // The query for Envoy's statistics is so long that `status` would cut off the reason.
+  return new TransientError(`${namespace}/${pod}:${port}${path.split('?')[0]}: ${reasonOf(cause)}`, {
+    cause,
+    hasTimedOut,
+  });
 }
 
 async function failureIn(problems: Readable): Promise<never> {

@@ -19,12 +19,22 @@ import { mostAttempts, type PodClient } from './pod-client.ts';
 export class ProxyQuestions {
   readonly #client: PodClient;
   readonly #pod: Pod;
-  /** Why a proxy that is ready and has no bridge did not answer. Its obstacles are then not known. */
-  unanswered: string | undefined;
+  /** After a request without an answer, the proxy's obstacles are not known. */
+  #unanswered: string | undefined;
 
   constructor(client: PodClient, pod: Pod) {
     this.#client = client;
     this.#pod = pod;
+  }
+
+  /** Why port forwarding does not reach a proxy that is ready and has no bridge. Undefined if it does, or for another proxy. */
+  async readUnanswered(): Promise<string | undefined> {
+    if (this.#mustAnswer) await this.#ask('/ready');
+    return this.#unanswered;
+  }
+
+  get #mustAnswer(): boolean {
+    return proxyStatusOf(this.#pod)?.ready === true && !hasRunningBridge(this.#pod);
   }
 
   /** Undefined if the pod has no memory limit. */
@@ -55,14 +65,14 @@ export class ProxyQuestions {
 
   /** Returns '' if the request fails. */
   async #ask(path: string, attempt = 1): Promise<string> {
-    if (this.unanswered !== undefined) return '';
+    if (this.#unanswered !== undefined) return '';
     try {
       return await this.#client.request('GET', adminPortOf(proxyName), path);
     } catch (error) {
       if (!(error instanceof UsageError || error instanceof TransientError)) throw error;
-      if (!isUnanswered(error) || proxyStatusOf(this.#pod)?.ready !== true || hasRunningBridge(this.#pod)) return '';
+      if (!isUnanswered(error) || !this.#mustAnswer) return '';
       if (attempt < mostAttempts) return await this.#ask(path, attempt + 1);
-      this.unanswered = error.message;
+      this.#unanswered = error.message;
       return '';
     }
   }

@@ -453,6 +453,17 @@ for (const [isUrgent, expected] of [
     assert.match(JSON.stringify(await prepare(pod, 'b-2', { isBack: false, isUrgent, podHttp })), expected);
   });
 
+for (const [wanted, expected] of [
+  [{}, /"refused".*did not answer: forbidden/],
+  [{ isUrgent: true, isMover: true }, /"refused".*did not answer: forbidden/],
+  [{ isUrgent: true }, /"moves"/],
+] as const)
+  test(`port forwarding does not reach a pod without a memory limit: ${JSON.stringify(wanted)}`, async () => {
+    const pod = { ...old, status: { ...old.status, initContainerStatuses: [{ name: 'istio-proxy', ready: true }] } };
+    const podHttp = () => Promise.reject(new TransientError('forbidden'));
+    assert.match(JSON.stringify(await prepare(pod, 'b-2', { isBack: false, podHttp, ...wanted })), expected);
+  });
+
 for (const [listener, isUrgent, expected] of [
   ['udp_0.0.0.0_443', false, /"refused".*serves HTTP\/3/],
   ['udp_0.0.0.0_443', true, /"moves"/],

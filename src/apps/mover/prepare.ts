@@ -144,18 +144,29 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
     bridgeRefusal(pod, destination, use) ??
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
-  const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);
-  const quicObstacle = move.isRescue === true ? undefined : await proxy.readQuicObstacle();
-  const because = incompatibility(pod, injected) ?? caObstacle ?? quicObstacle;
-  if (because !== undefined) return refused({ because, hint: 'restart the pod instead' });
-  if (proxy.unanswered !== undefined && move.isRescue !== true) return refused(unanswered(proxy.unanswered));
   const ofCluster =
-    (await readControllerRefusal(cluster, pod, move, wanted.nowMs)) ?? (await tryPatches(cluster, pod, move));
+    (await readProxyRefusal(cluster, { pod, proxy, injected }, wanted)) ??
+    (await readControllerRefusal(cluster, pod, move, wanted.nowMs)) ??
+    (await tryPatches(cluster, pod, move));
   if (ofCluster !== undefined) return refused(ofCluster);
   const warnings = [...lost, ...(await readWarnings(cluster, pod, move, wanted))];
   const staying = warnings.some(({ code }) => code === 'bridge-stays') && stayingRefusal(pod, destination);
   if (staying && !(await proxy.isServing(destination))) return refused(staying);
   return { kind: 'moves', from: unchangedProxy(pod)?.revision ?? proxyRevision(pod.metadata) ?? '', move, warnings };
+}
+
+async function readProxyRefusal(
+  cluster: Cluster,
+  { pod, proxy, injected }: { readonly pod: Pod; readonly proxy: ProxyQuestions; readonly injected: Pod },
+  wanted: Wanted,
+): Promise<Refusal | undefined> {
+  const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);
+  const quicObstacle = isRescue(wanted) ? undefined : await proxy.readQuicObstacle();
+  const because = incompatibility(pod, injected) ?? caObstacle ?? quicObstacle;
+  if (because !== undefined) return { because, hint: 'restart the pod instead' };
+  // In a rescue, the command waits for an answer. The mover tries again by itself, and may have another way.
+  const reason = isRescue(wanted) && wanted.isMover !== true ? undefined : await proxy.readUnanswered();
+  return reason === undefined ? undefined : unanswered(reason);
 }
 
 function refused(refusal: Refusal): Prepared {

@@ -20,6 +20,7 @@ export {
 } from './mesh-definition.ts';
 export { type MeshStatusInput, meshStatus } from './mesh-status.ts';
 export {
+  endsWithMove,
   failureCounter,
   failureRemedy,
   isFailure,

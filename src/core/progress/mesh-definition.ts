@@ -77,7 +77,7 @@ const stop = z.object({
   because: z.enum(['move-failed', 'move-refused']),
   message: text,
   remedy: text,
-  cause: z.enum(['namespace-label']).optional(),
+  cause: z.enum(['namespace-label', 'error']).optional(),
   keptUntil: time.optional(),
 } satisfies Shape<Stop>);
 

@@ -36,13 +36,16 @@ export interface Stop {
   readonly because: 'move-failed' | 'move-refused';
   readonly message: string;
   readonly remedy: string;
-  /** `namespace-label`: the refusal no longer applies when that label has changed. */
-  readonly cause?: 'namespace-label' | undefined;
+  /** `namespace-label`: the refusal no longer applies when that label has changed. `error`: it also applies to a move that has begun. */
+  readonly cause?: 'namespace-label' | 'error' | undefined;
   /** The pod has ended with its failure. The stop lasts until then, so that the failures of Jobs with one pod add up. */
   readonly keptUntil?: string | undefined;
 }
 
 export const isFailure = ({ because }: Stop): boolean => because === 'move-failed';
+
+/** Whether a stop no longer applies when a pod of its workload is marked as moving. */
+export const endsWithMove = (stop: Stop): boolean => !isFailure(stop) && stop.cause !== 'error';
 
 export const failureRemedy = 'fix the cause, then pause and resume the Mesh';
 

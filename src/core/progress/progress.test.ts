@@ -83,6 +83,7 @@ const refusedBy = (message: string, more: Pick<Stop, 'cause'> = {}) => ({
   state: { stops: [{ ...failed('db'), because: 'move-refused', message, ...more } as const] },
 });
 const byLabel = refusedBy('db-0: new pods of namespace shop get 1-25-2', { cause: 'namespace-label' });
+const byError = refusedBy('a webhook is down', { cause: 'error' });
 const heldByLabel = { ...byLabel, assigned: '1-27-0', cluster: heldOn(to) };
 const reasons: readonly (readonly [string, Case, string | undefined])[] = [
   ['OnDelete with a running mover', onDelete, undefined],
@@ -143,6 +144,12 @@ const reasons: readonly (readonly [string, Case, string | undefined])[] = [
   ],
   ['a refusal', refusedBy('m'), 'move-refused'],
   ['a refusal before the move began', { ...refusedBy('m'), workload: { moving: { [to]: 1 } } }, undefined],
+  ['a lasting error during a move', { ...byError, workload: { moving: { [to]: 1 } } }, 'move-refused'],
+  [
+    'a lasting error in pods that record the revision',
+    { ...byError, workload: { running: { [to]: 3 } } },
+    'move-refused',
+  ],
   ['a refusal because of a label that has changed', { ...byLabel, inventory: labelled }, undefined],
   ['a hold against the label', { ...heldByLabel, inventory: oldLabel }, 'move-refused'],
   ['a hold after the label has changed', { ...heldByLabel, inventory: labelled }, 'held'],

@@ -24,7 +24,7 @@ import { shellFlag } from '../std/shell-flag.ts';
 import { type ClusterState, effectiveHolds, moverCondition } from './cluster-state.ts';
 import { keptBackReason } from './kept-back.ts';
 import { isLabelCommand, labelRemedyFinder } from './label-remedy.ts';
-import { failureCounter, failureRemedy, isFailure, type Stop } from './mover-state.ts';
+import { endsWithMove, failureCounter, failureRemedy, isFailure, type Stop } from './mover-state.ts';
 import type { Straggler } from './schema.ts';
 import { stuckGroupFinder } from './stuck-groups.ts';
 import { type Counted, isBack, isBehind } from './workloads.ts';
@@ -35,7 +35,8 @@ type Reason = Pick<Straggler, 'because' | 'message' | 'remedy'>;
 export function reasonFinder(cluster: ClusterState, nowMs: number): (workload: Counted) => Reason | undefined {
   const holds = effectiveHolds(cluster);
   const stops = (cluster.mover?.stops ?? []).filter((stop) => cluster.fleet.mover.pace !== 'off' || isFailure(stop));
-  const [stopOf, failureOf] = [stopFinder(cluster, stops), stopFinder(cluster, stops.filter(isFailure))];
+  const lasting = stops.filter((stop) => !endsWithMove(stop));
+  const [stopOf, failureOf] = [stopFinder(cluster, stops), stopFinder(cluster, lasting)];
   const [labelReasonOf, stuckOf, namedOf] = [
     labelReasonFinder(cluster),
     stuckGroupFinder(cluster),
@@ -117,7 +118,7 @@ function stopFinder(
     const stop = byWorkload.get(workloadKey(workload.remaining))?.find((each) => each.to === to);
     if (stop === undefined) return undefined;
     const isRelabelled = stop.cause === 'namespace-label' && (labelledOf(workload) ?? to) === to;
-    if (!isFailure(stop) && (workload.isMoving || isRelabelled)) return undefined;
+    if (endsWithMove(stop) && (workload.isMoving || isRelabelled)) return undefined;
     return { because: stop.because, message: stop.message, remedy: stop.remedy };
   };
 }

@@ -21,8 +21,11 @@ import {
   type Pending,
   passMs,
   recalledMoves,
+  resultOfError,
   type Schedule,
 } from '../../../core/progress/moves/index.ts';
+import type { Way } from '../../../core/rollout/fleet/index.ts';
+import { TransientError } from '../../../core/std/errors.ts';
 import { withoutUndefined } from '../../../core/std/json.ts';
 import { fenced } from '../leadership.ts';
 import { readOrCreateMesh, writeStatus } from './mesh.ts';
@@ -109,9 +112,16 @@ class Leader {
     this.#running.set(move, stop);
     const result = await this.#mover
       .move(move, { ...fleet.mover, onDraining, signal: stop.signal })
-      .catch((error: unknown): MoveResult => ({ kind: 'later', because: String(error) }));
+      .catch((error: unknown): MoveResult => this.#resultOf(error, move, fleet.mover.ways));
     if (this.#state !== undefined) this.#state.schedule = endMove(this.#state.schedule, move, result, nowMs());
     await reportMove(this.#context, move, result);
+  }
+
+  /** Other errors come from a hold that has stopped the move, from the end of the leadership, or from a bug. */
+  #resultOf(error: unknown, move: Move, [way = 'in-place']: readonly Way[]): MoveResult {
+    if (!(error instanceof TransientError) || this.#state === undefined)
+      return { kind: 'later', because: String(error) };
+    return resultOfError(this.#state.schedule, move, { way, because: error.message }, this.#context.nowMs());
   }
 
   /** It lists all workloads, so it takes at most a twentieth of the time. */

@@ -1,5 +1,6 @@
 // Public API of moves.
 export { forecastMoves } from './due.ts';
+export { resultOfError } from './errors.ts';
 export {
   isUrgent,
   type Move,

@@ -26,6 +26,7 @@ import {
   passMs,
   pendingPods,
   recalledMoves,
+  resultOfError,
   stuckGroups,
   Vacancies,
 } from './index.ts';
@@ -278,6 +279,27 @@ for (const [kind, successor, next, afterMs, expected] of [
     cluster.put(successor, next);
     cluster.pass();
     assert.deepEqual(froms(), expected);
+  });
+
+for (const [tryMs, expected] of [
+  [0, ['later', 'later', 'later', 'refused']],
+  [60_000, ['refused']],
+] as const)
+  test(`tries that end with an error after ${tryMs} ms: ${expected.join(', ')}`, () => {
+    const cluster = new Cluster({}, ['a/w/0']);
+    const kinds = expected.map(() => {
+      cluster.pass(60_000);
+      const [move = assert.fail()] = cluster.schedule.running;
+      const result = resultOfError(cluster.schedule, move, { way: 'in-place', because: '' }, cluster.nowMs + tryMs);
+      cluster.end(result);
+      return result.kind;
+    });
+    assert.deepEqual(kinds, expected);
+    // The refusal stays while the pod is marked, and ends when it has moved.
+    cluster.put('a/w/0', older, { [moverKey]: 'moving' });
+    assert.deepEqual([cluster.pass(3_600_000), cluster.schedule.stops.length], [['a/w/0'], 1]);
+    cluster.end(moved);
+    assert.deepEqual(cluster.schedule.stops, []);
   });
 
 test('the failure of an earlier move to another revision does not stop a hold', () => {

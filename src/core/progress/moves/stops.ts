@@ -5,7 +5,7 @@ import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
 import { formatRfc3339, parseRfc3339 } from '../../std/rfc3339.ts';
 import { validRevisionName } from '../../workload/index.ts';
-import { isFailure, type Stop } from '../index.ts';
+import { endsWithMove, isFailure, type Stop } from '../index.ts';
 import { stopsOthersTest } from './limits.ts';
 import { type Move, type Pending, stopKey } from './pending.ts';
 
@@ -38,7 +38,7 @@ export function remainingStops(stops: readonly Stop[], pending: readonly Pending
   const unread = new Set(pending.filter(({ isOwnerUnread }) => isOwnerUnread).map(({ namespace }) => namespace));
   const stopsOthers = stopsOthersTest(stops, pending);
   return stops.flatMap((stop) => {
-    if (!isFailure(stop) && begun.has(stopKey(stop))) return [];
+    if (endsWithMove(stop) && begun.has(stopKey(stop))) return [];
     // Jobs also fail for their own reasons, so they must not stop a cluster for long.
     if (stop.keptUntil !== undefined) return nowMs < (parseRfc3339(stop.keptUntil) ?? 0) ? stop : [];
     if (workloads.has(stopKey(stop)) || unread.has(stop.namespace)) return stop;
