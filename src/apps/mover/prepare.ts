@@ -8,7 +8,6 @@ import {
   type Destination,
   destinationOf,
   hasRunningBridge,
-  incompatibility,
   isDrained,
   isFromSameRepository,
   moverRefusal,
@@ -35,13 +34,13 @@ import {
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { ProxyQuestions } from './ask-proxy.ts';
-import { readCaObstacle } from './certificate-authority.ts';
 import { lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-context.ts';
 import { readWarnings } from './move-warnings.ts';
 import { ignoreRefusal, isTag, newPod, overridden, withNewerImage, withoutProxy } from './new-pod.ts';
 import { PodClient } from './pod-client.ts';
-import { held, retired, unanswered, withWayOut } from './refusals.ts';
+import { readProxyRefusal } from './proxy-refusal.ts';
+import { held, retired, withWayOut } from './refusals.ts';
 import { readControllerRefusal } from './restart-obstacles.ts';
 import { tryPatches } from './try-patches.ts';
 import { hasRevision, uninjectedRefusal } from './uninjected.ts';
@@ -134,7 +133,7 @@ async function tryInjected(cluster: Cluster, pod: Pod, injected: Pod | undefined
 
 async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Wanted): Promise<Prepared> {
   const { selecting, podHttp } = wanted;
-  const { namespace, name, destination, injected } = move;
+  const { namespace, name, destination } = move;
   const lost = lostObjects(pod, destination, { namespace, selecting });
   const own = stoppingSelectors(wanted);
   const stopping = own === selecting ? lost : lostObjects(pod, destination, { namespace, selecting: own });
@@ -145,7 +144,7 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
   const ofCluster =
-    (await readProxyRefusal(cluster, { pod, proxy, injected }, wanted)) ??
+    (await readProxyRefusal(cluster, pod, move, { proxy, isMover: wanted.isMover === true })) ??
     (await readControllerRefusal(cluster, pod, move, wanted.nowMs)) ??
     (await tryPatches(cluster, pod, move));
   if (ofCluster !== undefined) return refused(ofCluster);
@@ -153,20 +152,6 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const staying = warnings.some(({ code }) => code === 'bridge-stays') && stayingRefusal(pod, destination);
   if (staying && !(await proxy.isServing(destination))) return refused(staying);
   return { kind: 'moves', from: unchangedProxy(pod)?.revision ?? proxyRevision(pod.metadata) ?? '', move, warnings };
-}
-
-async function readProxyRefusal(
-  cluster: Cluster,
-  { pod, proxy, injected }: { readonly pod: Pod; readonly proxy: ProxyQuestions; readonly injected: Pod },
-  wanted: Wanted,
-): Promise<Refusal | undefined> {
-  const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);
-  const quicObstacle = isRescue(wanted) ? undefined : await proxy.readQuicObstacle();
-  const because = incompatibility(pod, injected) ?? caObstacle ?? quicObstacle;
-  if (because !== undefined) return { because, hint: 'restart the pod instead' };
-  // In a rescue, the command waits for an answer. The mover tries again by itself, and may have another way.
-  const reason = isRescue(wanted) && wanted.isMover !== true ? undefined : await proxy.readUnanswered();
-  return reason === undefined ? undefined : unanswered(reason);
 }
 
 function refused(refusal: Refusal): Prepared {

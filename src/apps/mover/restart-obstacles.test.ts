@@ -8,6 +8,7 @@ import { readControllerRefusal } from './restart-obstacles.ts';
 
 const nodeWith = (spec: object) => ({ status: 200, body: { items: [{ metadata: { name: 'node-1' }, spec }] } });
 const cordoned = nodeWith({ unschedulable: true });
+const move = { namespace: 'shop', destination: { revision: 'new', image: 'proxyv2:1.26.0', address: '' } };
 const pod = injectedPod('old', { metadata: { name: 'web-1', labels: { app: 'web' } } });
 
 for (const [what, app, policy, nodes, expected] of [
@@ -46,9 +47,10 @@ test('a stuck roll-out of its DaemonSet keeps a pod from moving, and on the way 
       body: { items: path.endsWith('/daemonsets?fieldSelector=metadata.name%3Dlogs') ? [stuck] : [] },
     });
   const cluster = { send, follow: () => assert.fail() };
-  const move = { namespace: 'shop' };
   assert.match((await readControllerRefusal(cluster, old, move))?.because ?? '', /^the roll-out of DaemonSet logs/);
   assert.equal(await readControllerRefusal(cluster, old, { ...move, isRescue: true }), undefined);
+  const higher = { ...old, spec: { containers: [{ name: 'istio-proxy', image: 'proxyv2:1.27.0' }] } };
+  assert.equal(await readControllerRefusal(cluster, higher, move), undefined);
   assert.equal((await new RestartGate(cluster, 'shop', () => 0).enter(old)).kind, 'never');
 });
 
@@ -113,7 +115,7 @@ test('a pod does not move shortly before its own deadline or that of its Job', a
   const ofJob = member('Job', 'db-a', 0);
   const timed = (activeDeadlineSeconds: number) => ({ spec: { activeDeadlineSeconds }, status: { startTime: at(0) } });
   const isRefused = async (each: Pod, job: object): Promise<boolean> =>
-    (await readControllerRefusal(clusterWith({ '/jobs?': [job] }), each, { namespace: 'shop' }, 60_000)) !== undefined;
+    (await readControllerRefusal(clusterWith({ '/jobs?': [job] }), each, move, 60_000)) !== undefined;
   assert.deepEqual(
     [await isRefused(ofJob, timed(600)), await isRefused(ofJob, timed(7200)), await isRefused(ofJob, {})],
     [true, false, false],

@@ -58,7 +58,7 @@ function ownerRisk(metadata: JsonObject): Risk | undefined {
   if (owner === undefined || isApplied) return undefined;
   return {
     because: `the operator of ${owner} writes that Service`,
-    hint: 'move the pod with `fairway move`; unless the operator leaves that field alone, pause it meanwhile',
+    hint: 'pause the operator while `fairway move` moves the pod, unless you know that it leaves this field alone',
   };
 }
 

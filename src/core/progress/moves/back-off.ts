@@ -23,6 +23,12 @@ export function lastTry(tried: ReadonlyMap<string, Try>, uid: string, of: Pendin
 
 const isRescue = (reason: Pending['reason']): boolean => reason === 'held' || reason === 'rollback';
 
+export function markStalled(tried: ReadonlyMap<string, Try>, pending: Pending): Pending {
+  const wasResumed = (uid: string): boolean => lastTry(tried, uid, pending)?.reason === 'interrupted';
+  const isStalled = pending.reason === 'interrupted' && pending.pods.keys().every(wasResumed);
+  return isStalled ? { ...pending, isStalled } : pending;
+}
+
 /** Nothing checks the new proxy of an interrupted move. So that move does not inherit the back-off of earlier refusals, and its own is short. */
 export function againMs(last: Try | undefined, { reason }: Pending): number {
   if (last === undefined) return 0;

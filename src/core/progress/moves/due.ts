@@ -71,7 +71,7 @@ export function beginTimes(
   const waiting = new Set([...stops.filter(isFailure), ...interrupted].map(stopKey));
   // The failure of a pod that has ended stays for a day, and must not stop a later hold or rollback.
   const lasting = stops.filter((stop) => isFailure(stop) && stop.keptUntil === undefined);
-  const urgentWaiting = new Set([...lasting, ...interrupted].map(stopKey));
+  const urgentWaiting = new Set([...lasting, ...interrupted.filter(({ isStalled }) => !isStalled)].map(stopKey));
   return (pending) => {
     const { reason } = pending;
     if (reason === 'interrupted' || reason === 'crashed') return nowMs;

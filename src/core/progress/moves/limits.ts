@@ -17,7 +17,7 @@ export function hasRoom(move: Move, running: readonly Move[], draining: Readonly
   const isInNamespace = (each: Move): boolean => each.namespace === namespace;
   // An upgrade waits, so that bridges never serve all pods of a workload, and their connections are not cut at the same time.
   const mayOverlap = (each: Move): boolean =>
-    move.hasCrashed === true || move.isRecalled === true || (isUrgent(move) && draining.has(each.pod.uid));
+    needsNoTurn(move) || (isUrgent(move) && (each.isStalled === true || draining.has(each.pod.uid)));
   const isSameWorkload = (each: Move): boolean =>
     each.pod.uid === pod.uid || (each.name === name && each.kind === kind && !mayOverlap(each));
   const own = counted.filter(isInNamespace).length;
@@ -31,6 +31,9 @@ export function hasRoom(move: Move, running: readonly Move[], draining: Readonly
     namespacesOf(counted) < fewestNamespaces
   );
 }
+
+const needsNoTurn = ({ hasCrashed, isRecalled, isStalled }: Move): boolean =>
+  (hasCrashed ?? isRecalled ?? isStalled) === true;
 
 const namespacesOf = (moves: readonly Move[]): number => new Set(moves.map(({ namespace }) => namespace)).size;
 

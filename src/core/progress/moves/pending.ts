@@ -38,6 +38,8 @@ export interface Pending extends Route {
   /** The pod is in the middle of a move, but a hold or a rollback now wants another revision. */
   readonly isRecalled?: true;
   readonly isHeld?: true;
+  /** A try to continue the interrupted move has not finished it, for example because the pod's node is down. */
+  readonly isStalled?: true;
   /** No proxy serves the pod, because its bridge has ended. Its move may also be interrupted. */
   readonly hasCrashed?: true;
   /** The revision that the label of the namespace gives new pods, as far as is known. */

@@ -302,6 +302,24 @@ for (const [tryMs, expected] of [
     assert.deepEqual(cluster.schedule.stops, []);
   });
 
+for (const [namespace, expected] of [
+  ['held', [['held/w/1'], ['held/w/0'], ['held/w/2']]],
+  ['a', [[], ['a/w/0'], []]],
+] as const)
+  test(`a pod whose interrupted move does not end stops the other pods in the namespace ${namespace}: ${namespace === 'a'}`, () => {
+    const cluster = new Cluster({}, [`${namespace}/w/1`, `${namespace}/w/2`]);
+    const stalled = `${namespace}/w/0`;
+    cluster.put(stalled, older, { [moverKey]: 'moving' });
+    assert.deepEqual([cluster.pass(), cluster.pass()], [[stalled], []]);
+    cluster.end({ kind: 'later', because: 'its node is down' });
+    const begun = [cluster.pass(), cluster.pass(60_000)];
+    cluster.end(
+      moved,
+      cluster.schedule.running.filter(({ pod }) => pod.uid !== stalled),
+    );
+    assert.deepEqual([...begun, cluster.pass()], expected);
+  });
+
 test('the failure of an earlier move to another revision does not stop a hold', () => {
   const cluster = new Cluster({}, ['held/w/0'], newer);
   cluster.put('held/w/1', newer, { [moverKey]: 'moving' });

@@ -8,7 +8,7 @@
 
 import { moveCostMs, type Wave } from '../../rollout/fleet/index.ts';
 import { isFailure, type MoverState, type Stop } from '../index.ts';
-import { againMs, lastTry, nextTry, type Try, triedKey } from './back-off.ts';
+import { againMs, lastTry, markStalled, nextTry, type Try, triedKey } from './back-off.ts';
 import { beginTimes, wavesOf } from './due.ts';
 import { hasRoom, type Successes, slowStartTest, withSuccess } from './limits.ts';
 import { isUrgent, type Move, type MoveRules, type Pending, reasons } from './pending.ts';
@@ -76,7 +76,7 @@ function withoutFinished(schedule: Schedule, pending: readonly Pending[], nowMs:
 /** One pod of each group that may move now, in the order of risk. */
 function candidates(rules: MoveRules, schedule: Schedule, all: readonly Pending[], nowMs: number): readonly Move[] {
   const mayBegin = (uid: string): boolean => !schedule.draining.has(uid);
-  const pending = all.filter(({ pods }) => pods.keys().some(mayBegin));
+  const pending = all.filter(({ pods }) => pods.keys().some(mayBegin)).map((each) => markStalled(schedule.tried, each));
   const beginMs = beginTimes(rules, schedule, pending, nowMs);
   const triedOf = (uid: string, of: Pending) => lastTry(schedule.tried, uid, of);
   const ranked = pending.flatMap((each) => {

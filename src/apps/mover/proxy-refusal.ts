@@ -1,0 +1,22 @@
+// Why the running proxy of a pod cannot be exchanged in place.
+import { hasRunningBridge, incompatibility, type Pod, type Refusal } from '../../core/sidecar/handover/index.ts';
+import type { Cluster } from '../../ports/cluster.ts';
+import type { ProxyQuestions } from './ask-proxy.ts';
+import { readCaObstacle } from './certificate-authority.ts';
+import type { PodMove } from './move-context.ts';
+import { unanswered } from './refusals.ts';
+
+export async function readProxyRefusal(
+  cluster: Cluster,
+  pod: Pod,
+  { injected, isRescue = false }: PodMove,
+  { proxy, isMover }: { readonly proxy: ProxyQuestions; readonly isMover: boolean },
+): Promise<Refusal | undefined> {
+  const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);
+  const quicObstacle = isRescue ? undefined : await proxy.readQuicObstacle();
+  const because = incompatibility(pod, injected) ?? caObstacle ?? quicObstacle;
+  if (because !== undefined) return { because, hint: 'restart the pod instead' };
+  // In a rescue, the command waits for an answer. The mover tries again by itself, and may have another way.
+  const reason = isRescue && !isMover ? undefined : await proxy.readUnanswered();
+  return reason === undefined ? undefined : unanswered(reason);
+}
