@@ -175,18 +175,11 @@ for (const [way, from, to] of [
     assert.ok(pod);
     const selecting = await revisionSelectors(cluster, Date.now)(namespace);
     const metrics = await readMetrics(cluster, namespace);
-    const wanted = {
-      namespace,
-      revision: to,
-      isBack: way === 'back',
-      selecting,
-      metrics,
-      podHttp: () => assert.fail('the pod has no memory limit'),
-    };
+    const { podHttp, nowMs, sleep } = node;
+    const wanted = { namespace, revision: to, isBack: way === 'back', selecting, metrics, podHttp };
     const prepared = await preparePod(cluster, pod, wanted);
     assert.equal(prepared.kind, 'moves', JSON.stringify(prepared));
-    const gate = new RestartGate(cluster, namespace, node.nowMs);
-    const { podHttp, nowMs, sleep } = node;
+    const gate = new RestartGate(cluster, namespace, nowMs);
     const [proven, starts] = [new ProvenProxies(), new StartLimit()];
     const context = { cluster, podHttp, policy: usualPolicy, gate, proven, starts, nowMs, sleep };
     const outcome = await movePod(context, prepared.move, () => {});
