@@ -27,14 +27,15 @@ export class ProxyQuestions {
     this.#pod = pod;
   }
 
-  /** Why port forwarding does not reach a proxy that is ready and has no bridge. Undefined if it does, or for another proxy. */
+  /** Why port forwarding does not reach a proxy that is ready, open and without a bridge. Undefined if it does, or for another proxy. */
   async readUnanswered(): Promise<string | undefined> {
     if (this.#mustAnswer) await this.#ask('/ready');
     return this.#unanswered;
   }
 
+  /** If the proxy is closed and has lost its bridge, no proxy serves the pod. Nothing may delay that repair. */
   get #mustAnswer(): boolean {
-    return proxyStatusOf(this.#pod)?.ready === true && !hasRunningBridge(this.#pod);
+    return proxyStatusOf(this.#pod)?.ready === true && !hasRunningBridge(this.#pod) && !isDrained(this.#pod);
   }
 
   /** Undefined if the pod has no memory limit. */

@@ -1,19 +1,18 @@
 // What the move of one pod needs, and how it can end.
 import {
-  type Destination,
   type HandoverPolicy,
   hasApplicationFailed,
   isDeleted,
   type Pod,
   type Step,
 } from '../../core/sidecar/handover/index.ts';
+import type { Direction } from './downgrade.ts';
 import type { Access, PodName } from './pod-client.ts';
 import type { ProvenProxies } from './proven-proxies.ts';
 import type { RestartGate } from './restart-gate.ts';
 import type { StartLimit } from './start-limit.ts';
 
-export interface PodMove extends PodName {
-  readonly destination: Destination;
+export interface PodMove extends PodName, Direction {
   /** The pod as the destination's injector would create it. */
   readonly injected: Pod;
   /** For the way back, a rollback or a hold. */

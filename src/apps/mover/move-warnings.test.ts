@@ -39,14 +39,20 @@ for (const [what, metadata, isWarned] of [
     assert.equal((await codesOf(send, false)).includes('service-reverted'), isWarned);
   });
 
-for (const [controller, operation, isWarned] of [
-  [true, 'Update', true],
-  [true, 'Apply', false],
-  [false, 'Update', false],
+for (const [apiVersion, controller, operation, isWarned] of [
+  ['example.test/v1', true, 'Update', true],
+  ['example.test/v1', true, 'Apply', false],
+  ['example.test/v1', false, 'Update', false],
+  ['v1', true, 'Update', false],
+  ['apps/v1', true, 'Update', false],
 ] as const)
-  test(`a Service of an owner with controller=${controller} and the operation ${operation} is ${isWarned ? 'a' : 'no'} risk`, async () => {
+  test(`a Service of an owner of ${apiVersion} with controller=${controller} and the operation ${operation} is ${isWarned ? 'a' : 'no'} risk`, async () => {
     const managedFields = [{ manager: 'manager', operation, fieldsV1: { 'f:metadata': { 'f:ownerReferences': {} } } }];
-    const metadata = { name: 'web', managedFields, ownerReferences: [{ kind: 'Redis', name: 'cache', controller }] };
+    const metadata = {
+      name: 'web',
+      managedFields,
+      ownerReferences: [{ apiVersion, kind: 'Any', name: 'cache', controller }],
+    };
     const services = [{ metadata, spec: { selector: { app: 'web' } } }];
     const send: Cluster['send'] = async ({ path }) => ({
       status: 200,

@@ -67,6 +67,8 @@ export interface Wanted {
   readonly isMover?: true;
   /** For a rollback or a hold. As with `isBack`, pods also move if they are not ready. */
   readonly isUrgent?: boolean;
+  /** See `Direction`. */
+  readonly isBackward?: boolean;
   /** Whether pods go back to the revision that they were created with. */
   readonly isBack: boolean;
   /** Whether they then get the image that this revision has now. */
@@ -119,7 +121,7 @@ async function tryOut(cluster: Cluster, pod: Pod, wanted: Wanted): Promise<Prepa
 }
 
 async function tryInjected(cluster: Cluster, pod: Pod, injected: Pod | undefined, wanted: Wanted): Promise<Prepared> {
-  const { namespace, revision } = wanted;
+  const { namespace, revision, isBackward = false } = wanted;
   const destination = injected && destinationOf(injected);
   if (injected === undefined || destination === undefined) return refused(await withoutProxy(cluster, wanted));
   const isOther = revision !== undefined && destination.revision !== revision;
@@ -127,7 +129,7 @@ async function tryInjected(cluster: Cluster, pod: Pod, injected: Pod | undefined
     return refused(await overriddenRefusal(cluster, { pod, injected, revision }, wanted));
   if (isCurrent(pod, destination)) return { kind: 'current' };
   if (wanted.isRetired?.(destination.revision) === true) return refused(retired(destination.revision));
-  const move = { namespace, name: pod.metadata.name, destination, injected, isRescue: isRescue(wanted) };
+  const move = { namespace, name: pod.metadata.name, destination, injected, isRescue: isRescue(wanted), isBackward };
   return await tryBridge(cluster, pod, move, wanted);
 }
 

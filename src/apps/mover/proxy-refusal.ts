@@ -16,7 +16,7 @@ export async function readProxyRefusal(
   const quicObstacle = isRescue ? undefined : await proxy.readQuicObstacle();
   const because = incompatibility(pod, injected) ?? caObstacle ?? quicObstacle;
   if (because !== undefined) return { because, hint: 'restart the pod instead' };
-  // In a rescue, the command waits for an answer. The mover tries again by itself, and may have another way.
+  // In a rescue, the command waits for an answer. The mover tries again by itself. Once it has begun in place, it can take no other way.
   const reason = isRescue && !isMover ? undefined : await proxy.readUnanswered();
   return reason === undefined ? undefined : unanswered(reason);
 }

@@ -20,9 +20,9 @@ export function podReader(cluster: Cluster, namespace: string): ReadPods {
   return () => listAt(cluster, `/api/v1/namespaces/${namespace}/pods`, leanPod);
 }
 
-/** Nothing stops the way back, because an upgrade leaves exactly those replicas behind that are not ready. */
+/** Unready replicas do not stop a move to a lower version: the upgrade has skipped them, so they still have that version. */
 export async function readReplicaRefusal(pod: Pod, move: PodMove, readPods: ReadPods): Promise<Refusal | undefined> {
-  const isFree = move.isRescue === true || isResumed(pod, move) || isDowngrade(pod, move.destination);
+  const isFree = move.isRescue === true || isResumed(pod, move) || isDowngrade(pod, move);
   if (isFree || controllerKey(pod.metadata) === undefined) return undefined;
   return replicaRefusal(pod, move.destination.revision, await readPods());
 }

@@ -1,7 +1,6 @@
 // What in the cluster prevents the restart of a pod's own proxy.
 import { evictsUnready } from '../../core/progress/replace/index.ts';
 import {
-  type Destination,
   deadlineRefusal,
   hasRunningBridge,
   isDrained,
@@ -14,7 +13,7 @@ import { type JsonObject, nameOf, objectAt, objectsAt } from '../../core/std/jso
 import { ownerOf } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { readCaObstacle } from './certificate-authority.ts';
-import { isDowngrade } from './downgrade.ts';
+import { type Direction, isDowngrade } from './downgrade.ts';
 import { leanBudget } from './lean-objects.ts';
 import { listIfAllowed } from './list-at.ts';
 import { readController } from './pod-controller.ts';
@@ -32,13 +31,13 @@ export async function readObstacle(cluster: Cluster, namespace: string, pod: Pod
 export async function readControllerRefusal(
   cluster: Cluster,
   pod: Pod,
-  move: { readonly namespace: string; readonly destination: Destination; readonly isRescue?: boolean },
+  move: Direction & { readonly namespace: string; readonly isRescue?: boolean },
   nowMs?: number,
 ): Promise<Refusal | undefined> {
   if (move.isRescue === true || hasRunningBridge(pod) || isDrained(pod)) return undefined;
   const because = await readRollOutObstacle(cluster, move.namespace, pod);
   // On the way back, the bridge stays instead.
-  if (because !== undefined && !isDowngrade(pod, move.destination))
+  if (because !== undefined && !isDowngrade(pod, move))
     return { because, hint: 'wait for the roll-out; if it is stuck, repair or undo it' };
   if (nowMs === undefined) return undefined;
   const refusalWith = (job: JsonObject) => deadlineRefusal(pod, job, nowMs);

@@ -2,7 +2,7 @@
 import { isDeleted, type Pod, type Refusal, restartPermission, servicesOf } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt, parseObject, textAt, valueAt } from '../../core/std/json.ts';
-import { controllerKey } from '../../core/workload/index.ts';
+import { controllerKey, controllerReference } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { leanPod, leanService } from './lean-objects.ts';
 import { listAt } from './list-at.ts';
@@ -55,7 +55,9 @@ function ownerRisk(metadata: JsonObject): Risk | undefined {
   const isApplied = objectsAt(metadata, 'managedFields').some(
     (entry) => entry['operation'] === 'Apply' && owns(entry, 'f:metadata', 'f:ownerReferences'),
   );
-  if (owner === undefined || isApplied) return undefined;
+  // Kubernetes' own controllers write no Services. Such an owner only serves garbage collection.
+  const isBuiltIn = /^(?:apps\/|batch\/)?v1$/.test(textAt(controllerReference(metadata) ?? {}, 'apiVersion') ?? '');
+  if (owner === undefined || isBuiltIn || isApplied) return undefined;
   return {
     because: `the operator of ${owner} writes that Service`,
     hint: 'pause the operator while `fairway move` moves the pod, unless you know that it leaves this field alone',

@@ -138,12 +138,12 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
 async function prepare(pod: Pod, wanted: Omit<Wanted, 'podHttp'>, call: Call, io: Io): Promise<Candidate> {
   const { cluster, flags, read } = call;
   const isAllBack = wanted.isBack && flags.allNamespaces === true && wanted.hold === undefined;
+  const isBackward = isLowerVersion(wanted.revision ?? '', proxyRevision(pod.metadata) ?? '', read?.fleet);
   // The revision that the pod leaves may be the reason why it is not ready.
-  const isUrgent =
-    !isPodReady(pod) && isLowerVersion(wanted.revision ?? '', proxyRevision(pod.metadata) ?? '', read?.fleet);
+  const isUrgent = isBackward && !isPodReady(pod);
   const prepared =
     (isAllBack ? refuseUpgradeBack(pod, read?.fleet) : undefined) ??
-    (await preparePod(cluster, pod, { ...wanted, isUrgent, podHttp: cluster.podHttp, nowMs: io.nowMs() }));
+    (await preparePod(cluster, pod, { ...wanted, isUrgent, isBackward, podHttp: cluster.podHttp, nowMs: io.nowMs() }));
   if (flags.allowConfigLoss) return { pod, prepared: allowConfigLoss(prepared) };
   return { pod, prepared: refuseConfigLoss({ pod, prepared }, read?.fleet) };
 }

@@ -36,7 +36,7 @@ export function reasonFinder(cluster: ClusterState, nowMs: number): (workload: C
   const holds = effectiveHolds(cluster);
   const stops = (cluster.mover?.stops ?? []).filter((stop) => cluster.fleet.mover.pace !== 'off' || isFailure(stop));
   const lasting = stops.filter((stop) => !endsWithMove(stop));
-  const [stopOf, failureOf] = [stopFinder(cluster, stops), stopFinder(cluster, lasting)];
+  const [stopOf, lastingStopOf] = [stopFinder(cluster, stops), stopFinder(cluster, lasting)];
   const [labelReasonOf, stuckOf, namedOf] = [
     labelReasonFinder(cluster),
     stuckGroupFinder(cluster),
@@ -54,7 +54,7 @@ export function reasonFinder(cluster: ClusterState, nowMs: number): (workload: C
     }
     if (workload.isMachines) return isBehind(workload) ? stuckOf(workload) : undefined;
     const reason = isBehind(workload) ? obstacleOf(workload, hold) : labelReasonOf(workload);
-    return failureOf(workload, to) ?? reason ?? troubleOf(workload);
+    return lastingStopOf(workload, to) ?? reason ?? troubleOf(workload);
   };
 }
 

@@ -28,6 +28,8 @@ interface Request {
   readonly isUrgent?: boolean;
   /** The revision has a higher version than the pod's, so the move does not go back, even if the pod was created with it. */
   readonly isForward?: boolean;
+  /** See `Direction`. */
+  readonly isBackward?: boolean;
   /** See `Pending`. */
   readonly remutateAfterMs?: number;
   /** An earlier move of the pod continues. */
@@ -61,7 +63,7 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
 
 async function tryInPlace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
   const { cluster, podHttp, isServed } = context;
-  const { namespace, to, isUrgent = false, hasBegun = false } = request;
+  const { namespace, to, isUrgent = false, hasBegun = false, isBackward = false } = request;
   const isBack = goesBack(pod, request) && isServed(to);
   const prepared = await preparePod(cluster, pod, {
     ...(await readNamespaceFacts(context, request)),
@@ -73,6 +75,7 @@ async function tryInPlace(context: WayContext, pod: Pod, request: Request): Prom
     // The revision may be the reason why the pod is not ready.
     isUrgent: isUrgent || (isBack && !hasBegun && !isPodReady(pod)),
     isBack,
+    isBackward,
   });
   if (prepared.kind === 'current') return { kind: 'later', because: `it has the proxy of ${to}` };
   if (prepared.kind === 'refused') return refused('in-place', prepared.refusal);

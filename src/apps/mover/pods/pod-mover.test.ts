@@ -103,11 +103,13 @@ test('a pod whose bridge ends while the new injector is down gets its first prox
   assert.deepEqual([recordOf(pod), pod.open], [undefined, [15000]]);
 });
 
-test('a pod whose bridge has crashed goes to the revision of a hold', async () => {
-  const { pod, move } = await stoppedUpgrade();
+test('a pod whose bridge has crashed is repaired, even if the first requests to its proxy fail', async () => {
+  let cuts = 0;
+  const { pod, move } = await stoppedUpgrade('upgrade', { isCut: () => cuts-- > 0 });
   pod.crashBridge();
-  const { kind } = await move({ reason: 'crashed', to: 'third', isRecalled: true });
-  assert.deepEqual([kind, recordOf(pod)?.revision, pod.open], ['moved', 'third', [15000]]);
+  cuts = 3;
+  const { kind } = await move({ reason: 'crashed', to: 'new' });
+  assert.deepEqual([kind, pod.open], ['moved', [15000]]);
 });
 
 for (const [image, expected] of [

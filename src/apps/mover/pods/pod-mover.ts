@@ -51,7 +51,7 @@ export class PodMover {
     return await this.#move(move, options).catch((error: unknown) => {
       if (!(error instanceof UsageError)) throw error;
       const [way = 'in-place'] = options.ways;
-      // The status shows no refusal of a pod that is in the middle of its move.
+      // The status would not show this refusal for a pod that is in the middle of its move.
       return move.reason === 'interrupted' ? failed(way, error.message) : refused(way, withWayOut(error.message));
     });
   }

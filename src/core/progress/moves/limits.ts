@@ -33,7 +33,7 @@ export function hasRoom(move: Move, running: readonly Move[], draining: Readonly
 }
 
 const needsNoTurn = ({ hasCrashed, isRecalled, isStalled }: Move): boolean =>
-  (hasCrashed ?? isRecalled ?? isStalled) === true;
+  hasCrashed === true || isRecalled === true || isStalled === true;
 
 const namespacesOf = (moves: readonly Move[]): number => new Set(moves.map(({ namespace }) => namespace)).size;
 

@@ -133,9 +133,9 @@ function urgencyOf(
   target: Target | undefined,
   rules: MoveRules,
 ): Pick<Pending, 'isRecalled' | 'isHeld' | 'hasCrashed'> {
-  const hasBegun = reason === 'interrupted' || reason === 'crashed';
   return {
-    ...(hasBegun && mustLeave(group, target, rules) && { isRecalled: true }),
+    // A pod without a proxy first gets an image that its node has already.
+    ...(reason === 'interrupted' && mustLeave(group, target, rules) && { isRecalled: true }),
     ...(target?.isHeld && { isHeld: true }),
     ...(group.hasCrashed && { hasCrashed: true }),
   };

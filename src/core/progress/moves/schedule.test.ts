@@ -330,20 +330,16 @@ test('the failure of an earlier move to another revision does not stop a hold', 
   assert.deepEqual(cluster.pass(), ['held/w/0']);
 });
 
-for (const [namespace, expected] of [
-  ['held', true],
-  ['a', undefined],
-] as const)
-  test(`a pod of the namespace ${namespace} whose bridge has crashed leaves its revision at once: ${expected}`, () => {
-    const cluster = new Cluster({ pace: 'deadline' }, []);
-    cluster.put(`${namespace}/w/0`, newer, { [moverKey]: 'bridged' });
-    cluster.crashed.add(`${namespace}/w/0`);
-    cluster.wanted = older;
-    assert.deepEqual(
-      cluster.pending.map(({ reason, isRecalled }) => [reason, isRecalled]),
-      [['crashed', expected]],
-    );
-  });
+test('a pod whose bridge has crashed is repaired before it follows a hold', () => {
+  const cluster = new Cluster({ pace: 'deadline' }, []);
+  cluster.put('held/w/0', newer, { [moverKey]: 'bridged' });
+  cluster.crashed.add('held/w/0');
+  cluster.wanted = older;
+  assert.deepEqual(
+    cluster.pending.map(({ reason, isRecalled }) => [reason, isRecalled]),
+    [['crashed', undefined]],
+  );
+});
 
 test('the failure of an interrupted upgrade names the revision before it', () => {
   const cluster = new Cluster({}, []);

@@ -31,7 +31,7 @@ export type MoveResult =
   /** Nothing is wrong with the pod. For example, it is starting or has gone. `isSoon`: the pod has to be watched, so it gets no back-off. */
   | { readonly kind: 'later'; readonly because: string; readonly isSoon?: true };
 
-/** A refusal also ends when a pod of the workload is marked as moving. A try alone is not enough, because most are refused again. */
+/** Most refusals also end when a pod of the workload is marked as moving. A try alone is not enough, because most are refused again. */
 export function remainingStops(stops: readonly Stop[], pending: readonly Pending[], nowMs: number): readonly Stop[] {
   const workloads = new Set(pending.map(stopKey));
   const begun = new Set(pending.filter(({ reason }) => reason === 'interrupted').map(stopKey));

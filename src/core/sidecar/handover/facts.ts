@@ -73,7 +73,7 @@ export function passingFailure({ bridges, readiness }: HandoverFacts): string | 
   );
 }
 
-/** After a failure, the new bridge is closed and can drain for minutes. A hold that was released meanwhile leaves the same state. */
+/** After a failure, the new bridge is closed and can drain for minutes. A hold that was released meanwhile leaves the same state, so the message names both. */
 export function earlierFailure({ own, bridges }: HandoverFacts): string | undefined {
   const ofMove = bridges.filter(({ isNew }) => isNew);
   const name = ofMove.some(({ isOpen }) => isOpen) ? undefined : ofMove.at(-1)?.name;
