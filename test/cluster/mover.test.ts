@@ -154,6 +154,12 @@ test('machines are updated one at a time, also if the leader is killed; a failur
   await finishUpdate('1-25-2');
   await finishUpdate('1-25-2');
   await until('all machines are back', async () => (await fairway(...serve, '--dry-run')).status === 0);
+  await runInstance(new EC2({ region }), { ...machineTags, [tagKeys.group]: 'default/client' });
+  await until('a machine without an entry among the uses', async () =>
+    /default\/WorkloadGroup\/client +1 VM/.test(
+      (await fairway('revision', 'check', '1-25-2', '--config', folder)).stdout,
+    ),
+  );
   second.child.kill('SIGTERM');
   assert.deepEqual(await once(second.child, 'exit'), [0, null]);
 });

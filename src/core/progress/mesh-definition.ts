@@ -1,6 +1,7 @@
 // The custom resource Mesh. Its schema is generated from the one of progress, so that the API server prunes no field.
 import * as z from 'zod';
 import type { Wave } from '../rollout/fleet/index.ts';
+import type { Machines } from '../rollout/inventory/index.ts';
 import type { MoverState, Stop, StuckGroup } from './mover-state.ts';
 import { progressSchema } from './schema.ts';
 
@@ -83,6 +84,13 @@ const stop = z.object({
 
 const stuckGroup = z.object({ group: text, message: text, remedy: text } satisfies Shape<StuckGroup>);
 
+const machines = z.object({
+  namespace: text,
+  workload: text,
+  revision: text.optional(),
+  count,
+} satisfies Shape<Machines>);
+
 const mover = z.object({
   seenAt: time.describe('When the leader last wrote the status.'),
   waves: z.array(wave).readonly().describe('Since when namespaces have had to move to a revision.'),
@@ -90,6 +98,7 @@ const mover = z.object({
   omittedStops: count.optional().describe('How many more there are than fit into the status.'),
   stuckGroups: z.array(stuckGroup).readonly().optional().describe('Groups of virtual machines that need help.'),
   machineWaves: z.array(wave).readonly().optional().describe('When the spread of their updates began.'),
+  unregistered: z.array(machines).readonly().optional().describe('Virtual machines without a WorkloadEntry.'),
 } satisfies Shape<MoverState>);
 
 const condition = z.object({

@@ -1,5 +1,6 @@
 // What the mover of a cluster remembers. It is `status.mover` of the Mesh resource, where the next leader and `fairway status` read it.
 import type { Wave } from '../rollout/fleet/index.ts';
+import type { Machines } from '../rollout/inventory/index.ts';
 
 /** Times are in RFC 3339. */
 export interface MoverState {
@@ -12,10 +13,12 @@ export interface MoverState {
   readonly stuckGroups?: readonly StuckGroup[] | undefined;
   /** When the spread of the updates of virtual machines began. */
   readonly machineWaves?: readonly Wave[] | undefined;
+  /** The virtual machines that have no WorkloadEntry. */
+  readonly unregistered?: readonly Machines[] | undefined;
 }
 
 /** The part of the state that the passes over virtual machines find. */
-export type MachineState = Pick<MoverState, 'stuckGroups' | 'machineWaves'>;
+export type MachineState = Pick<MoverState, 'stuckGroups' | 'machineWaves' | 'unregistered'>;
 
 /** A group of virtual machines that cannot finish its update without help. */
 export interface StuckGroup {

@@ -222,6 +222,18 @@ test('virtual machines that the mover reports need help, also if all that have a
   assert.deepEqual([uses(dayMs), uses(2 * dayMs)], [['shop/WorkloadGroup/vm'], []]);
 });
 
+test('virtual machines without an entry count as long as the mover reports them', () => {
+  const row = (revision: string) => ({ namespace: 'shop', workload: 'WorkloadGroup/vm', revision, count: 2 });
+  const input = {
+    inventory: { workloads: [], machines: [row(to)] },
+    state: { unregistered: [row('1-24-5'), row(to)] },
+  };
+  const { revisions, remaining } = progress(input);
+  assert.deepEqual([revisions[to]?.movedMachines, revisions[to]?.machines, remaining[0]?.from], [4, 6, ['1-24-5']]);
+  const uses = (nowMs: number) => usesOf('1-24-5', [clusterOf(input)], nowMs).map(({ how }) => how);
+  assert.deepEqual([uses(dayMs), uses(2 * dayMs)], [['2 VMs'], []]);
+});
+
 test('virtual machines are expected by the time at which the mover began their spread', () => {
   const machines = [{ namespace: 'shop', workload: 'WorkloadGroup/vm', revision: '1-25-2', count: 2 }];
   const expectedMs = (machineWaves: readonly Wave[]) =>

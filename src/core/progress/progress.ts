@@ -4,7 +4,7 @@ import { compareRevisions } from '../rollout/spec/index.ts';
 import { withoutUndefined } from '../std/json.ts';
 import { compareCodePoints } from '../std/order.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
-import { type ClusterState, moverCondition } from './cluster-state.ts';
+import { type ClusterState, moverCondition, withUnregistered } from './cluster-state.ts';
 import { expectedMoves, promisedByMs, waveFinder } from './dates.ts';
 import type { Progress, Remaining, Share } from './schema.ts';
 import { reasonFinder } from './stragglers.ts';
@@ -22,7 +22,7 @@ export interface ProgressInput {
 
 export function progressOf(input: ProgressInput): Progress {
   const { unreachable } = input;
-  const found = input.clusters.map((cluster) => examine(cluster, input));
+  const found = input.clusters.map((cluster) => examine(withUnregistered(cluster, input.nowMs), input));
   const all = found.flatMap(({ workloads }) => workloads);
   const stragglers = found.flatMap((each) => each.stragglers);
   const { doneBy, remaining } = withPromisedDates(found);

@@ -6,7 +6,7 @@ import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
 import { adoptHint, defaultRevision, overridingLabel } from '../workload/index.ts';
 import { admissionUses } from './admission-uses.ts';
-import { type ClusterState, effectiveHolds, istiodServices } from './cluster-state.ts';
+import { type ClusterState, effectiveHolds, istiodServices, withUnregistered } from './cluster-state.ts';
 import { movedTagUses } from './moved-tags.ts';
 import { prunedUses } from './pruned-uses.ts';
 import { stuckGroupUses } from './stuck-groups.ts';
@@ -58,7 +58,7 @@ function usesIn(revision: string, cluster: ClusterState, nowMs: number): readonl
     ...labelsOf(revision, inventory),
     ...workloadUses(revision, cluster),
     ...prunedUses(revision, cluster),
-    ...machineUses(revision, inventory),
+    ...machineUses(revision, withUnregistered(cluster, nowMs).inventory),
     ...stuckGroupUses(cluster, nowMs),
   ];
   return uses.map((use) => ({ ...place, ...use }));

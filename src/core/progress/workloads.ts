@@ -2,6 +2,7 @@
 import {
   type Activity,
   type ClusterInventory,
+  countMachines,
   type InventoryWorkload,
   labelledRevision,
   machineGroups,
@@ -99,7 +100,8 @@ function machineWorkloads({ machines }: ClusterInventory): readonly InventoryWor
   return machineGroups(machines?.filter(({ revision }) => revision !== undefined)).map((group) => {
     const { namespace = '', workload = '' } = group[0] ?? {};
     const [kind = '', ...name] = workload.split('/');
-    const running = Object.fromEntries(group.map(({ revision = '', count }) => [revision, count]));
+    const byRevision = Map.groupBy(group, ({ revision = '' }) => revision);
+    const running = Object.fromEntries(Array.from(byRevision, ([revision, some]) => [revision, countMachines(some)]));
     return { namespace, kind, name: name.join('/'), running, pods: 0, outsideMesh: false };
   });
 }

@@ -1,5 +1,6 @@
 // One pass of mxrc: observes all machines, and changes the tags that core has chosen.
 import type { MachineState } from '../../../core/progress/index.ts';
+import { savedMachines } from '../../../core/progress/moves/index.ts';
 import { connectedRevision } from '../../../core/rollout/inventory/index.ts';
 import type { HostReport } from '../../../core/vm/host/index.ts';
 import {
@@ -22,6 +23,7 @@ import {
   targetFor,
   type UpdateProblem,
   type UpdateRules,
+  unregisteredMachines,
   type WorkloadEntry,
   watchedMachines,
 } from '../../../core/vm/updates/index.ts';
@@ -82,7 +84,7 @@ export async function runPass(
   const { changes, problems } = decideUpdates(machines, { ...rules, ...memory.broken, isPaused, mover }, observedMs);
   const waves = machineWaves(machines, rules, observedMs);
   memory.starts = rememberStarts(starts, waves, rules);
-  context.onFound?.({ machineWaves: waves });
+  context.onFound?.({ machineWaves: waves, unregistered: savedMachines(unregisteredMachines(machines, rules)) });
   const current = changes.filter(({ machine }) => targetFor(machine, targetOf) === targetFor(machine, rules.targetOf));
   const { begun, failures } = await writeAll(current, context, { ...memory, leadership, observedMs });
   memory.failed = new Set(failures.map(({ path }) => path));
@@ -104,13 +106,14 @@ export async function observeMachines(
   const reporting = machines.map((each) => ({ ...each, report: reports.get(each.id) }));
   const configurations = await readConfigurations(reporting, rules, readConfiguration);
   const entries = await readEntries();
-  const isHealthy = healthTest(entries);
+  const [isHealthy, entriesOf] = [healthTest(entries), entryFinder(entries)];
   const differing = machines.filter((each) => !reports.has(each.id)).filter(otherRevisionTest(entries));
   const more = await readReports(differing.slice(0, reportsAtOnce), readReport);
   const observed = reporting.map((each) => ({
     ...each,
     report: each.report ?? more.get(each.id),
     isHealthy: isHealthy(each),
+    isUnregistered: entriesOf(each) === undefined,
   }));
   const marked = markCrashing(observed, rules, nowMs, lastCrashes);
   return { machines: withLost(marked.machines, entries, rules, configurations), crashes: marked.times };

@@ -140,8 +140,8 @@ class Leader {
 
   #saved(schedule: Schedule, nowMs: number): MoverState {
     const found = this.#context.machineState?.();
-    const { stuckGroups, machineWaves } = found ? { ...this.#state?.mesh.status?.mover, ...found } : {};
-    return { ...moverState(schedule, nowMs), ...withoutUndefined({ stuckGroups, machineWaves }) };
+    const { stuckGroups, machineWaves, unregistered } = found ? { ...this.#state?.mesh.status?.mover, ...found } : {};
+    return { ...moverState(schedule, nowMs), ...withoutUndefined({ stuckGroups, machineWaves, unregistered }) };
   }
 
   async publish(): Promise<void> {

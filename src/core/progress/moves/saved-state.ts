@@ -1,6 +1,8 @@
 // Chooses what the mover writes into the Mesh, whose size is limited. The next leader finds further stops by itself.
+import type { Machines } from '../../rollout/inventory/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { storedBytes } from '../../std/stored-bytes.ts';
+import { validRevisionName } from '../../workload/index.ts';
 import { isFailure, type MoverState, type Stop, type StuckGroup } from '../index.ts';
 import type { Schedule } from './schedule.ts';
 
@@ -38,4 +40,11 @@ export function stuckGroups(problems: readonly (Problem & { readonly stuckGroup?
     found.set(group, { group, message: text.slice(0, longestMessage).toWellFormed(), remedy: hint });
   }
   return [...found.values()].slice(0, mostGroups);
+}
+
+const mostMachineRows = 500;
+
+/** A revision can be text from a machine. */
+export function savedMachines(rows: readonly Machines[]): readonly Machines[] {
+  return rows.slice(0, mostMachineRows).map((row) => ({ ...row, revision: validRevisionName(row.revision ?? '') }));
 }

@@ -20,4 +20,5 @@ export {
 } from './machine.ts';
 export type { UpdateProblem } from './problems.ts';
 export { type BrokenMachines, rememberBegun, rememberBroken } from './removed.ts';
+export { unregisteredMachines } from './unregistered.ts';
 export { machineWaves, rememberStarts, type Starts, startFinder } from './waves.ts';

@@ -36,6 +36,8 @@ export interface CloudMachine {
 
 export interface Machine extends CloudMachine {
   readonly isHealthy: boolean;
+  /** No WorkloadEntry has its address. */
+  readonly isUnregistered?: boolean;
   /** Set if the cloud rejected the last change of its tags: 1 for the oldest rejection, then 2, and so on. Such machines go last, in that order. */
   readonly rejection?: number | undefined;
   /** Istio's configuration that would not apply to the machine with the revision of its namespace. */

@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Machine, tagKeys } from './machine.ts';
+import { unregisteredMachines } from './unregistered.ts';
+
+function machine(revision: string, more: Partial<Machine> = {}, cluster = 'eu'): Machine {
+  const tags = { [tagKeys.group]: 'shop/web', [tagKeys.cluster]: cluster, [tagKeys.revision]: revision };
+  return { id: 'i-1', zone: 'a', address: '', tags, isHealthy: false, isUnregistered: true, ...more };
+}
+
+test('machines without an entry are counted by the revision that serves, and those that have to move come first', () => {
+  const failed = machine('new', { report: { isIdle: true, serving: 'old' } });
+  const others = [machine(''), machine('old', { isUnregistered: false }), machine('old', {}, '')];
+  assert.deepEqual(
+    unregisteredMachines([machine('new'), machine('old'), failed, ...others], { targetOf: () => 'new' }),
+    [
+      { namespace: 'shop', workload: 'WorkloadGroup/web', revision: 'old', count: 2 },
+      { namespace: 'shop', workload: 'WorkloadGroup/web', revision: 'new', count: 1 },
+    ],
+  );
+});
