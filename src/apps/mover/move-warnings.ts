@@ -44,11 +44,9 @@ async function readAll(cluster: Cluster, pod: Pod, move: PodMove, request: Reque
   const { namespace, name, destination, injected } = move;
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
   const pinned = pinnedWarnings(pod, destination).map((each) => ({ ...each, path: `${namespace}/${name}` }));
-  const obstacle =
-    (stuck && stuckObstacle(pod, stuck)) ??
-    (await readEntryObstacle(cluster, namespace, pod)) ??
-    (await readRollOutObstacle(cluster, namespace, pod));
-  const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs }, obstacle);
+  const obstacle = (stuck && stuckObstacle(pod, stuck)) ?? (await readEntryObstacle(cluster, namespace, pod));
+  const rollOut = await readRollOutObstacle(cluster, namespace, pod);
+  const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs, rollOut }, obstacle);
   const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
   const deploys = move.isRescue === true && !isMover ? await readDeployRisks(cluster, namespace, pod) : [];
   const reverted =

@@ -142,12 +142,13 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const proxy = new ProxyQuestions(new PodClient({ cluster, podHttp }, move), pod);
   const use = wanted.metrics.get(name) ?? (await proxy.readSize());
   const refusal =
+    // The others advise a restart, which is dangerous during a roll-out.
+    (await readControllerRefusal(cluster, pod, move, wanted.nowMs)) ??
     bridgeRefusal(pod, destination, use) ??
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
   const ofCluster =
     (await readProxyRefusal(cluster, pod, move, { proxy, isMover: wanted.isMover === true })) ??
-    (await readControllerRefusal(cluster, pod, move, wanted.nowMs)) ??
     (await tryPatches(cluster, pod, move));
   if (ofCluster !== undefined) return refused(ofCluster);
   const warnings = [...lost, ...(await readWarnings(cluster, pod, move, wanted))];

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import { drainedAnnotations, injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { readWarnings } from './move-warnings.ts';
 import { RestartGate } from './restart-gate.ts';
 import { readControllerRefusal } from './restart-obstacles.ts';
 
@@ -52,6 +53,13 @@ test('a stuck roll-out of its DaemonSet keeps a pod from moving, and on the way 
   const higher = { ...old, spec: { containers: [{ name: 'istio-proxy', image: 'proxyv2:1.27.0' }] } };
   assert.equal(await readControllerRefusal(cluster, higher, move), undefined);
   assert.equal((await new RestartGate(cluster, 'shop', () => 0).enter(old)).kind, 'never');
+  const warnings = await readWarnings(
+    cluster,
+    higher,
+    { ...move, name: 'logs-a', injected: old },
+    { revision: undefined },
+  );
+  assert.match(warnings.find(({ code }) => code === 'bridge-stays')?.hint ?? '', /^do not delete the pod/);
 });
 
 /** A cluster that returns these lists. The keys are parts of paths. */

@@ -7,6 +7,7 @@ import {
   needsRollOutCheck,
   type Pod,
   type Refusal,
+  rollOutHint,
   rollOutObstacle,
 } from '../../core/sidecar/handover/index.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt } from '../../core/std/json.ts';
@@ -37,8 +38,7 @@ export async function readControllerRefusal(
   if (move.isRescue === true || hasRunningBridge(pod) || isDrained(pod)) return undefined;
   const because = await readRollOutObstacle(cluster, move.namespace, pod);
   // On the way back, the bridge stays instead.
-  if (because !== undefined && !isDowngrade(pod, move))
-    return { because, hint: 'wait for the roll-out; if it is stuck, repair or undo it' };
+  if (because !== undefined && !isDowngrade(pod, move)) return { because, hint: rollOutHint };
   if (nowMs === undefined) return undefined;
   const refusalWith = (job: JsonObject) => deadlineRefusal(pod, job, nowMs);
   const isOfJob = ownerOf(pod)?.kind === 'Job';

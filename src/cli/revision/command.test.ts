@@ -330,6 +330,8 @@ test('revision retire needs all clusters of fairway.yml', async () => {
   const { retire, file } = retiring();
   writeFileSync(file, 'clusters: {eu: {}, us: {}}\n');
   assert.match((await retire()).stderr, /error: fairway.yml lists eu.*us, which the command did not read/);
+  writeFileSync(file, 'clusters: {eu: {}, us: {}}\nrevisions: {1-25-2: {retired: true}, 1-26-0: {}}\n');
+  assert.match((await retire()).stderr, /warning: fairway.yml lists eu.*us, which the command did not read/);
 });
 
 test('revision check: without the right to read holds or Services, nothing is proved', async () => {

@@ -22,7 +22,9 @@ export async function runRetire(revision: string, flags: StatesFlags, io: Io): P
   const path = join(place.path, states.shared.paths.fleet);
   if (await reportUses(revision, states, { ...flags, output: 'table' }, io))
     return writeLine(io.stderr, `${revision} is still in use, so ${path} is not changed.`);
+  const unread = unreadClusters(states);
   if (states.shared.fleet.revisions?.get(revision)?.retired !== true) editFleet(path, revision, states, io);
+  else if (unread !== undefined) writeLine(io.stderr, `warning: ${unread}; ${unreadHint}`);
   writeLine(io.stdout, `Nothing uses ${revision}, and ${path} marks it as retired. To remove it:`);
   for (const line of stepsOf(revision, states.clusters, flags)) writeLine(io.stdout, line);
 }

@@ -1,7 +1,14 @@
 // Finds the first way in which a pod can move. It changes nothing.
 import type { MoveResult } from '../../../core/progress/moves/index.ts';
 import { adviceToAdd, type Way } from '../../../core/rollout/fleet/index.ts';
-import { isPodReady, type Pod, proxyOf, type Refusal, recordOf } from '../../../core/sidecar/handover/index.ts';
+import {
+  isPodReady,
+  type Pod,
+  proxyOf,
+  type Refusal,
+  recordOf,
+  rollOutHint,
+} from '../../../core/sidecar/handover/index.ts';
 import { type Problem, UsageError } from '../../../core/std/errors.ts';
 import { withoutForeign } from '../../../core/workload/index.ts';
 import { lostObjects } from '../lost-objects.ts';
@@ -103,6 +110,7 @@ function warningRefusal(warnings: readonly Problem[], request: Request, isBack: 
   const reverted = isBack ? undefined : warnings.find(({ code }) => code === 'service-reverted');
   if (reverted !== undefined) return { because: reverted.message, hint: reverted.hint ?? '' };
   const stays = warnings.find(({ code }) => code === 'bridge-stays');
+  if (stays?.hint?.startsWith(rollOutHint) === true) return { because: stays.message, hint: rollOutHint };
   return stays && { because: stays.message, hint: `restart the workload${adviceToAdd.replace}` };
 }
 

@@ -2,6 +2,7 @@
 import type { Problem } from '../../std/errors.ts';
 import { podOwnerKey } from '../../workload/index.ts';
 import { newBridgePorts, nextBridgeName } from './bridge-ports.ts';
+import { rollOutHint } from './outdated-template.ts';
 import { bridgePrefix, hasRunningBridge, type Pod } from './pod.ts';
 import { backOffObstacle, lastingObstacle } from './restart-obstacle.ts';
 
@@ -30,14 +31,18 @@ interface Move {
   readonly image: string;
   /** Without it, the kubelet's back-off does not count. */
   readonly nowMs?: number | undefined;
+  /** See `rollOutObstacle`. */
+  readonly rollOut?: string | undefined;
 }
 
 /** A warning if the bridge will stay after a move to this image. `obstacle` is a reason outside the pod. */
-export function stayingBridge(pod: Pod, { namespace, image, nowMs }: Move, obstacle?: string): readonly Problem[] {
+export function stayingBridge(pod: Pod, move: Move, obstacle?: string): readonly Problem[] {
+  const { namespace, image, nowMs, rollOut } = move;
   const path = `${namespace}/${podOwnerKey(pod.metadata)}`;
   const warn = (message: string, hint: string): readonly Problem[] => [
     { code: 'bridge-stays', severity: 'warning', path, message, hint: `${hint}: ${noRestart}` },
   ];
+  if (rollOut !== undefined) return warn(`a second proxy would stay, because ${rollOut}`, rollOutHint);
   const lasting = lastingObstacle(pod, image) ?? obstacle;
   if (lasting !== undefined)
     return warn(`a second proxy would stay until the pod is replaced, because ${lasting}`, 'restart the pod instead');

@@ -23,6 +23,9 @@ export function rollOutObstacle(pod: Pod, controller: JsonObject): string | unde
     : undefined;
 }
 
+/** A deleted pod comes back from the new template. If that is broken, no pod may be left. */
+export const rollOutHint = 'do not delete the pod. Wait for the roll-out; if it is stuck, repair or undo it';
+
 /** Whether a roll-out of the controller replaces all unavailable pods at once. With OrderedReady, a StatefulSet waits for each. */
 export function replacesUnavailable(pod: Pod, controller: JsonObject): boolean {
   const spec = objectAt(controller, 'spec');
