@@ -37,12 +37,22 @@ export async function buildArtifact({ revision, platform, from, out }: BuildFlag
     if (versionOfRevision(revision) === undefined && !files.has(artifactFiles.istioVersion))
       writeProblems([unknownVersion], io);
     const discoveryAddress = addressIn(files.get(artifactFiles.discoveryAddress)?.start ?? new Uint8Array());
+    writeProblems(addressProblems(discoveryAddress, revision), io);
     const manifest = formatArtifactManifest({ revision, platform, discoveryAddress });
     const path = await packArtifact(entries, { manifest, folder: resolve(io.cwd, out) });
     writeLine(io.stdout, relative(io.cwd, path));
   } catch (error) {
     throw systemFailure(error, `build an artifact from ${from}`);
   }
+}
+
+/** A folder that is used again for the next revision still has the address of the last one. */
+function addressProblems(address: string, revision: string): readonly Problem[] {
+  const [named, own] = [address.split(/[.:]/, 1)[0] ?? '', revision].map(versionOfRevision);
+  if (named === undefined || own === undefined || named === own) return [];
+  const message = `the address ${address} seems to name the istiod of Istio ${named}, but the revision is ${revision}`;
+  const hint = `correct the file ${artifactFiles.discoveryAddress} before you publish: machines keep an artifact that they have downloaded`;
+  return [{ code: 'address-differs', severity: 'warning', message, hint }];
 }
 
 /** One file at a time, because a folder can have more files than a process may open. */

@@ -292,6 +292,13 @@ test('build warns if neither the revision nor a file names the version of Istio'
   assert.equal((await run(line, folder)).stderr, '');
 });
 
+test('build warns of the address of another revision', async () => {
+  const folder = copy();
+  writeFileSync(join(folder, 'files/discovery-address'), 'istiod-1-25-2.example.com:15012\n');
+  assert.equal((await run(buildLine, folder)).stderr, '');
+  assert.match((await run(buildLine.replace('1-25-2', '1-26-0'), folder)).stderr, /address-differs/);
+});
+
 test('init rejects keys inside the store', async () => {
   const folder = copy();
   for (const keys of ['new', 'new/keys']) {

@@ -114,6 +114,7 @@ export async function observeMachines(
     report: each.report ?? more.get(each.id),
     isHealthy: isHealthy(each),
     isUnregistered: entriesOf(each) === undefined,
+    connected: connectedRevision(entriesOf(each)?.[0]?.metadata.annotations ?? {}),
   }));
   const marked = markCrashing(observed, rules, nowMs, lastCrashes);
   return { machines: withLost(marked.machines, entries, rules, configurations), crashes: marked.times };

@@ -21,6 +21,7 @@ import {
 } from './machine.ts';
 import {
   crashProblem,
+  istiodProblem,
   limitProblems,
   lostProblems,
   machineProblem,
@@ -54,7 +55,9 @@ export function chooseMachines(group: Group): Choice {
     ],
     problems: [
       ...(isStopped ? [stopped(group, failed)] : []),
-      ...machines.flatMap((each) => machineProblem(each, group) ?? crashProblem(each, group) ?? []),
+      ...machines.flatMap(
+        (each) => machineProblem(each, group) ?? crashProblem(each, group) ?? istiodProblem(each, group) ?? [],
+      ),
       ...lost,
       ...limitProblems(group, isWaiting || removedIn(group, 'upgrade').length === 0 ? due : pending),
       ...rollbackProblems(group, back),

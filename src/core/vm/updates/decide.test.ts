@@ -40,6 +40,8 @@ const states = {
   switching: { isHealthy: false, tags: tagged('1-2', 1), report: { isIdle: false } },
   silent: { tags: tagged('1-2', 60) },
   dead: { isHealthy: false, tags: { ...tagged('1-2'), [tagKeys.updating]: '2026-01-04T20:00:00.000Z unhealthy' } },
+  misdirected: { tags: tagged('1-2'), connected: '1-1', report: { isIdle: true, serving: '1-2' } },
+  connecting: { tags: tagged('1-2', 1), connected: '1-1', report: { isIdle: true, serving: '1-2' } },
   upToDate: { tags: tagged('1-2') },
   unconfirmed: { tags: tagged('1-1', 60) },
   unconfirmedAhead: { tags: tagged('1-3', 60) },
@@ -128,6 +130,8 @@ const cases: readonly (readonly [
   ['a machine that the update broke counts', ['broken', 'old'], {}, '', 'machine-stuck,group-limit'],
   ['a finished update does not count', ['arrived', 'old'], {}, '1', ''],
   ['a pinned machine does not count', ['pinned', 'old'], {}, '1', 'machine-stuck'],
+  ['a new proxy with the old istiod is reported', ['misdirected', 'old'], {}, '1', 'machine-stuck'],
+  ['during its update, it is not', ['connecting'], {}, '', ''],
   ['one machine that keeps crashing is reported', ['crashing', 'old'], {}, '1', 'machine-stuck'],
   [
     'a machine that keeps crashing counts as failed',

@@ -38,6 +38,8 @@ export interface Machine extends CloudMachine {
   readonly isHealthy: boolean;
   /** No WorkloadEntry has its address. */
   readonly isUnregistered?: boolean;
+  /** The revision of the istiod to which it connected last. Undefined: unknown. */
+  readonly connected?: string | undefined;
   /** Set if the cloud rejected the last change of its tags: 1 for the oldest rejection, then 2, and so on. Such machines go last, in that order. */
   readonly rejection?: number | undefined;
   /** Istio's configuration that would not apply to the machine with the revision of its namespace. */

@@ -40,6 +40,15 @@ export function crashProblem(machine: Machine, { name, target }: Group): UpdateP
   return { code: 'machine-stuck', severity: 'warning', path: name, stuckGroup: name, message, hint };
 }
 
+/** Such a machine never counts as moved, and would lose its control plane when the old revision is removed. */
+export function istiodProblem(machine: Machine, { name, target }: Group): UpdateProblem | undefined {
+  const { id, report, connected = target } = machine;
+  if (connected === target || isUpdating(machine) || report?.serving !== target || !report.isIdle) return undefined;
+  const message = `${id} runs the proxy of ${target}, but uses the istiod of ${connected}`;
+  const hint = `check the discovery address in the artifact of ${target}, and where it leads; a corrected artifact needs a new revision name, with its own istiod`;
+  return { code: 'machine-stuck', severity: 'warning', path: name, stuckGroup: name, message, hint };
+}
+
 function hintFor(machine: Machine): string {
   if (hasFailedRollback(machine)) {
     const unpin = machine.report?.pinned === undefined ? '' : ' and run `mxagent unpin`';
