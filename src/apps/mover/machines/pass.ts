@@ -113,20 +113,22 @@ export async function observeMachines(
     ...each,
     report: each.report ?? more.get(each.id),
     isHealthy: isHealthy(each),
-    isUnregistered: entriesOf(each) === undefined,
-    connected: connectedRevision(entriesOf(each)?.[0]?.metadata.annotations ?? {}),
+    ...registrationOf(entriesOf(each)),
   }));
   const marked = markCrashing(observed, rules, nowMs, lastCrashes);
   return { machines: withLost(marked.machines, entries, rules, configurations), crashes: marked.times };
+}
+
+function registrationOf([entry]: readonly WorkloadEntry[] = []): Pick<Machine, 'isUnregistered' | 'connected'> {
+  return { isUnregistered: entry === undefined, connected: connectedRevision(entry?.metadata.annotations ?? {}) };
 }
 
 /** Whether a machine uses no istiod, or another one than its tag says. It may be pinned, or have failed with a tag that the mover has not set. */
 function otherRevisionTest(entries: readonly WorkloadEntry[]): (machine: CloudMachine) => boolean {
   const entriesOf = entryFinder(entries);
   return (machine) => {
-    const [entry] = entriesOf(machine) ?? [];
-    if (entry === undefined) return true;
-    return (connectedRevision(entry.metadata.annotations ?? {}) ?? revisionOf(machine)) !== revisionOf(machine);
+    const { isUnregistered, connected = revisionOf(machine) } = registrationOf(entriesOf(machine));
+    return isUnregistered === true || connected !== revisionOf(machine);
   };
 }
 

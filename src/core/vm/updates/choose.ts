@@ -20,8 +20,6 @@ import {
   updateStartOf,
 } from './machine.ts';
 import {
-  crashProblem,
-  istiodProblem,
   limitProblems,
   lostProblems,
   machineProblem,
@@ -55,9 +53,7 @@ export function chooseMachines(group: Group): Choice {
     ],
     problems: [
       ...(isStopped ? [stopped(group, failed)] : []),
-      ...machines.flatMap(
-        (each) => machineProblem(each, group) ?? crashProblem(each, group) ?? istiodProblem(each, group) ?? [],
-      ),
+      ...machines.flatMap((each) => machineProblem(each, group) ?? []),
       ...lost,
       ...limitProblems(group, isWaiting || removedIn(group, 'upgrade').length === 0 ? due : pending),
       ...rollbackProblems(group, back),

@@ -11,7 +11,11 @@ export interface UpdateProblem extends Problem {
   readonly stuckGroup?: string;
 }
 
-export function machineProblem(machine: Machine, { name, nowMs, target }: Group): UpdateProblem | undefined {
+export function machineProblem(machine: Machine, group: Group): UpdateProblem | undefined {
+  return updateProblem(machine, group) ?? crashProblem(machine, group) ?? istiodProblem(machine, group);
+}
+
+function updateProblem(machine: Machine, { name, nowMs, target }: Group): UpdateProblem | undefined {
   const state = updateOf(machine);
   const isOver = state === 'arrived' || (state === 'failed' && revisionOf(machine) !== target);
   if (state === 'none' || (isOver && machine.isHealthy)) return undefined;
@@ -32,7 +36,7 @@ export function machineProblem(machine: Machine, { name, nowMs, target }: Group)
   return { code: 'machine-stuck', severity: 'warning', path: name, stuckGroup: name, message, hint: hintFor(machine) };
 }
 
-export function crashProblem(machine: Machine, { name, target }: Group): UpdateProblem | undefined {
+function crashProblem(machine: Machine, { name, target }: Group): UpdateProblem | undefined {
   if (machine.isCrashing !== true) return undefined;
   // The message omits the number of crashes, because each new message is logged.
   const message = `the proxy of ${machine.id} has crashed repeatedly in the last hour, after its update to ${target}`;
@@ -41,7 +45,7 @@ export function crashProblem(machine: Machine, { name, target }: Group): UpdateP
 }
 
 /** Such a machine never counts as moved, and would lose its control plane when the old revision is removed. */
-export function istiodProblem(machine: Machine, { name, target }: Group): UpdateProblem | undefined {
+function istiodProblem(machine: Machine, { name, target }: Group): UpdateProblem | undefined {
   const { id, report, connected = target } = machine;
   if (connected === target || isUpdating(machine) || report?.serving !== target || !report.isIdle) return undefined;
   const message = `${id} runs the proxy of ${target}, but uses the istiod of ${connected}`;
