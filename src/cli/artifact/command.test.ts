@@ -186,6 +186,14 @@ test('a machine with the first root.json follows all changes of keys', async () 
   }
 });
 
+test('without the online key, the targets key is not replaced', async () => {
+  const folder = copy();
+  const keys = join(folder, 'keys');
+  for (const name of readdirSync(keys)) if (name.startsWith('online-')) rmSync(join(keys, name));
+  assert.match((await run(`rotate targets ${signing}`, folder)).stderr, /copy one of these into the folder: online-/);
+  assert.equal((await run('verify --store store --root keys/root.json', folder)).code, 0);
+});
+
 test('an interrupted change of keys is finished by the next publish', async () => {
   const folder = copy();
   const metadata = join(folder, 'store/metadata');

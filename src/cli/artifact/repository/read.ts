@@ -90,7 +90,8 @@ export function trustRoot(root: Metadata<Root>, { keys }: StoreFlags, io: Io): v
 /** Machines with an older root need this file to follow the change of keys. */
 async function requireRoot(store: Store, { signed: { version } }: Metadata<Root>): Promise<void> {
   if ((await readText(store, `${version}.root`)) !== undefined) return;
-  throw new UsageError(`${store.name} has no ${pathOf(`${version}.root`)}`, { hint: restoreHint });
+  const hint = `${restoreHint}. If the backup lacks this file, copy root.json from the folder of the keys to it`;
+  throw new UsageError(`${store.name} has no ${pathOf(`${version}.root`)}`, { hint });
 }
 
 const restoreHint =

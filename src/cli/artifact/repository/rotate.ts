@@ -19,7 +19,7 @@ export async function rotateKeys(names: readonly string[], flags: StoreFlags, io
   const before = repository.root;
   const old = names.flatMap((name) => keysCalled(before.signed, name));
   // The folder must have enough old keys before it gets new ones.
-  signFor(before, 'root', new Metadata(before.signed), repository.keys);
+  for (const role of neededRoles(old)) signFor(before, role, new Metadata(before.signed), repository.keys);
   const folder = resolve(io.cwd, flags.keys);
   const created = old.map((each) => ({ ...each, ...createKey(folder, each.kind) }));
   const root = new Metadata(withKeys(repository, created, io.nowMs()));
@@ -31,6 +31,12 @@ export async function rotateKeys(names: readonly string[], flags: StoreFlags, io
   for (const { kind, id, file } of created)
     writeLine(io.stdout, `${relative(io.cwd, file)} replaces ${keyName(kind, id)}.pem, which you can delete`);
   if (created.length === 0) writeLine(io.stderr, `renewed root.json until ${root.signed.expires}; no key was replaced`);
+}
+
+/** A new list needs a new snapshot, which the online key signs. */
+function neededRoles(old: readonly Old[]): readonly string[] {
+  const isReplaced = (wanted: KeyKind): boolean => old.some(({ kind }) => kind === wanted);
+  return isReplaced('targets') && !isReplaced('online') ? ['root', ...rolesOf.online] : ['root'];
 }
 
 /** Signs everything that only a replaced key has signed. */
