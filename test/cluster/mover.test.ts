@@ -176,7 +176,7 @@ test('a machine of Compute Engine is updated, and keeps its SSH keys', async (t)
   await until('the new tag', async () => (await tagsOf(id))[tagKeys.revision] === '1-26-0');
   reports.set('127.0.0.1', { isIdle: true, requested: '1-26-0', serving: '1-26-0' });
   const dryRun = () => fairway('mover', 'serve', ...ownFlags, '--dry-run');
-  await until('the old istiod', async () => /but uses the istiod of 1-25-2/.test((await dryRun()).stderr));
+  await until('the old istiod', async () => /but connected last to the istiod of 1-25-2/.test((await dryRun()).stderr));
   const istiod = 'istio.io/workloadController=istiod-1-26-0-5d8f7c9b6-x2k4p';
   kubectl(['annotate', '--overwrite', 'workloadentry', '127.0.0.1', istiod]);
   await until('the end', async () => (await dryRun()).status === 0);

@@ -33,7 +33,7 @@ export class ProxyQuestions {
     return this.#unanswered;
   }
 
-  /** If the proxy is closed and has lost its bridge, no proxy serves the pod. Nothing may delay that repair. */
+  /** A closed proxy need not answer, because nothing may delay the repair of a pod that has lost its bridge. */
   get #mustAnswer(): boolean {
     return proxyStatusOf(this.#pod)?.ready === true && !hasRunningBridge(this.#pod) && !isDrained(this.#pod);
   }

@@ -41,7 +41,7 @@ import { ignoreRefusal, isTag, newPod, overridden, withNewerImage, withoutProxy 
 import { PodClient } from './pod-client.ts';
 import { readProxyRefusal } from './proxy-refusal.ts';
 import { held, retired, withWayOut } from './refusals.ts';
-import { readControllerRefusal } from './restart-obstacles.ts';
+import { readControllerRefusal, withRollOutHint } from './restart-obstacles.ts';
 import { tryPatches } from './try-patches.ts';
 import { hasRevision, uninjectedRefusal } from './uninjected.ts';
 
@@ -95,14 +95,14 @@ export async function preparePod(cluster: Cluster, pod: Pod, wanted: Wanted): Pr
     return (await hasRevision(cluster, pod, revision)) ? { kind: 'current' } : refused(uninjected);
   if (wanted.hold !== undefined && wanted.hold.revision !== revision) return refused(held(wanted.hold));
   const refusal = (wanted.isMover === true ? undefined : moverRefusal(pod)) ?? podRefusal(pod, isRescue(wanted));
-  if (refusal !== undefined) return refused(refusal);
+  if (refusal !== undefined) return refused(await withRollOutHint(cluster, wanted.namespace, pod, refusal));
   if (revision !== undefined && wanted.isRetired?.(revision) === true) return refused(retired(revision));
-  try {
-    return await tryOut(cluster, pod, { ...wanted, revision });
-  } catch (error) {
+  const prepared = await tryOut(cluster, pod, { ...wanted, revision }).catch((error: unknown) => {
     if (!(error instanceof UsageError)) throw error;
     return refused(withWayOut(error.message));
-  }
+  });
+  if (prepared.kind !== 'refused') return prepared;
+  return { ...prepared, refusal: await withRollOutHint(cluster, wanted.namespace, pod, prepared.refusal) };
 }
 
 /** The mover also returns pods to their first revision when a hold ends, and that revision may be the broken one. */
@@ -142,13 +142,12 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
   const proxy = new ProxyQuestions(new PodClient({ cluster, podHttp }, move), pod);
   const use = wanted.metrics.get(name) ?? (await proxy.readSize());
   const refusal =
-    // The others advise a restart, which is dangerous during a roll-out.
-    (await readControllerRefusal(cluster, pod, move, wanted.nowMs)) ??
     bridgeRefusal(pod, destination, use) ??
     selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
   if (refusal !== undefined) return refused(refusal);
   const ofCluster =
     (await readProxyRefusal(cluster, pod, move, { proxy, isMover: wanted.isMover === true })) ??
+    (await readControllerRefusal(cluster, pod, move, wanted.nowMs)) ??
     (await tryPatches(cluster, pod, move));
   if (ofCluster !== undefined) return refused(ofCluster);
   const warnings = [...lost, ...(await readWarnings(cluster, pod, move, wanted))];

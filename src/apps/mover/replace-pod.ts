@@ -24,7 +24,14 @@ import { patiently } from './patiently.ts';
 import { bodyOf, type PodName, sendTo } from './pod-client.ts';
 import { withWayOut } from './refusals.ts';
 import { SuccessorCheck } from './replace-defects.ts';
-import { readAdoptionRefusal, readClaimRefusal, readFormerOwners, readOwners, readSelecting } from './replace-reads.ts';
+import {
+  readAdoptionRefusal,
+  readClaimRefusal,
+  readFormerOwners,
+  readLabelRefusal,
+  readOwners,
+  readSelecting,
+} from './replace-reads.ts';
 
 export interface ReplaceDependencies {
   readonly cluster: Cluster;
@@ -135,7 +142,7 @@ async function refusalOf(cluster: Cluster, observed: Observed, wanted: Wanted): 
 
 async function newPodRefusal(
   cluster: Cluster,
-  { set, replicas }: Observed,
+  { pod: old, set, replicas }: Observed,
   { namespace, to, young, checkNewPod }: Wanted,
 ): Promise<Refusal | undefined> {
   const path = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
@@ -144,7 +151,8 @@ async function newPodRefusal(
     const revision = pod && proxyRevision(pod.metadata);
     if (pod === undefined || revision === undefined)
       return { because: 'a new pod would get no proxy', hint: '`fairway doctor` lists the injectors' };
-    if (revisionName(revision) === to) return await checkNewPod?.(pod);
+    if (revisionName(revision) === to)
+      return (await readLabelRefusal(cluster, namespace, old, pod)) ?? (await checkNewPod?.(pod));
     const label = set.spec.template.metadata.labels?.[revisionKey];
     const { because, hint, cause } = await sourceOf(cluster, pod, { namespace, label, revision: to });
     const isKept = cause === undefined && label !== undefined && label === pod.metadata.labels?.[revisionKey];

@@ -1,5 +1,7 @@
 // Reads what the replacement of a pod depends on. It uses no cache, because an eviction must follow from current counts.
 import {
+  addedLabelRefusal,
+  addedLabels,
   adoptionRefusal,
   claimRefusal,
   claimsOf,
@@ -63,6 +65,14 @@ export async function readSelecting(cluster: Cluster, namespace: string, pod: Po
     });
   });
   return (await Promise.all(lists)).flat();
+}
+
+export async function readLabelRefusal(cluster: Cluster, namespace: string, pod: Pod, created: Pod) {
+  if (addedLabels(pod, created).length === 0) return undefined;
+  const lists = [...selectingTypes, ...configuringTypes].map((type) =>
+    listAt(cluster, listPath(type, namespace), (item) => addedLabelRefusal(pod, created, { ...item, kind: type[1] })),
+  );
+  return (await Promise.all(lists)).flat()[0];
 }
 
 /** The kinds that adopt pods without an owner. The queries leave out ReplicaSets of Deployments, and Jobs that Kubernetes has labelled with their uid. */

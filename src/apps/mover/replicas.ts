@@ -20,7 +20,7 @@ export function podReader(cluster: Cluster, namespace: string): ReadPods {
   return () => listAt(cluster, `/api/v1/namespaces/${namespace}/pods`, leanPod);
 }
 
-/** Unready replicas do not stop a move to a lower version: the upgrade has skipped them, so they still have that version. */
+/** Unready replicas do not stop a move to a lower version. The upgrade has skipped them, so they would stop every rollback. */
 export async function readReplicaRefusal(pod: Pod, move: PodMove, readPods: ReadPods): Promise<Refusal | undefined> {
   const isFree = move.isRescue === true || isResumed(pod, move) || isDowngrade(pod, move);
   if (isFree || controllerKey(pod.metadata) === undefined) return undefined;

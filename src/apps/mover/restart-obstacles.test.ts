@@ -5,7 +5,7 @@ import { drainedAnnotations, injectedPod } from '../../core/sidecar/handover/tes
 import type { Cluster } from '../../ports/cluster.ts';
 import { readWarnings } from './move-warnings.ts';
 import { RestartGate } from './restart-gate.ts';
-import { readControllerRefusal } from './restart-obstacles.ts';
+import { readControllerRefusal, withRollOutHint } from './restart-obstacles.ts';
 
 const nodeWith = (spec: object) => ({ status: 200, body: { items: [{ metadata: { name: 'node-1' }, spec }] } });
 const cordoned = nodeWith({ unschedulable: true });
@@ -53,6 +53,8 @@ test('a stuck roll-out of its DaemonSet keeps a pod from moving, and on the way 
   const higher = { ...old, spec: { containers: [{ name: 'istio-proxy', image: 'proxyv2:1.27.0' }] } };
   assert.equal(await readControllerRefusal(cluster, higher, move), undefined);
   assert.equal((await new RestartGate(cluster, 'shop', () => 0).enter(old)).kind, 'never');
+  const { hint = '' } = await withRollOutHint(cluster, 'shop', old, { because: '', hint: 'restart the pod' });
+  assert.match(hint, /do not delete the pod.*Then restart the pod$/);
   const warnings = await readWarnings(
     cluster,
     higher,

@@ -45,6 +45,19 @@ export async function readControllerRefusal(
   return (isOfJob ? await readController(cluster, move.namespace, pod, refusalWith) : undefined) ?? refusalWith({});
 }
 
+/** Many hints advise a restart of the pod, which is dangerous during a roll-out. */
+export async function withRollOutHint(
+  cluster: Cluster,
+  namespace: string,
+  pod: Pod,
+  refusal: Refusal,
+): Promise<Refusal> {
+  const { hint } = refusal;
+  if (hint === rollOutHint || (await readRollOutObstacle(cluster, namespace, pod)) === undefined) return refusal;
+  const first = `a roll-out has not reached the pod, so ${rollOutHint}`;
+  return { ...refusal, hint: hint === undefined ? first : `${first}. Then ${hint}` };
+}
+
 export async function readRollOutObstacle(cluster: Cluster, namespace: string, pod: Pod): Promise<string | undefined> {
   if (!needsRollOutCheck(pod)) return undefined;
   return await readController(cluster, namespace, pod, (each) => rollOutObstacle(pod, each));

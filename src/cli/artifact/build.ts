@@ -48,8 +48,9 @@ export async function buildArtifact({ revision, platform, from, out }: BuildFlag
 
 /** A folder that is used again for the next revision still has the address of the last one. */
 function addressProblems(address: string, revision: string): readonly Problem[] {
-  const [named, own] = [address.split(/[.:]/, 1)[0] ?? '', revision].map(versionOfRevision);
-  if (named === undefined || own === undefined || named === own) return [];
+  const [, other = ''] = /^istiod-([^.:]+)/.exec(address) ?? [];
+  const [named, own] = [other, revision].map(versionOfRevision);
+  if (named === undefined || own === undefined || named === own || revision.startsWith(`${other}-`)) return [];
   const message = `the address ${address} seems to name the istiod of Istio ${named}, but the revision is ${revision}`;
   const hint = `correct the file ${artifactFiles.discoveryAddress} before you publish: machines keep an artifact that they have downloaded`;
   return [{ code: 'address-differs', severity: 'warning', message, hint }];

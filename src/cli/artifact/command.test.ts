@@ -305,6 +305,10 @@ test('build warns of the address of another revision', async () => {
   writeFileSync(join(folder, 'files/discovery-address'), 'istiod-1-25-2.example.com:15012\n');
   assert.equal((await run(buildLine, folder)).stderr, '');
   assert.match((await run(buildLine.replace('1-25-2', '1-26-0'), folder)).stderr, /address-differs/);
+  for (const host of ['istiod-1-25', 'ip-10-1-24-2']) {
+    writeFileSync(join(folder, 'files/discovery-address'), `${host}:15012\n`);
+    assert.equal((await run(buildLine, folder)).stderr, '');
+  }
 });
 
 test('init rejects keys inside the store', async () => {

@@ -121,7 +121,7 @@ function unfinishedUse({ namespace, unfinishedMoves = 0 }: InventoryWorkload): R
   if (unfinishedMoves === 0) return undefined;
   return {
     how: `${pluralize(unfinishedMoves, 'pod')} with an unfinished move may use it`,
-    remedy: `wait for the mover, repeat \`fairway move\` in ${namespace}, or replace the pods`,
+    remedy: `wait for the mover, repeat \`fairway move\` in ${namespace}, or replace the pods unless their roll-out is stuck`,
   };
 }
 

@@ -119,8 +119,9 @@ export async function observeMachines(
   return { machines: withLost(marked.machines, entries, rules, configurations), crashes: marked.times };
 }
 
-function registrationOf([entry]: readonly WorkloadEntry[] = []): Pick<Machine, 'isUnregistered' | 'connected'> {
-  return { isUnregistered: entry === undefined, connected: connectedRevision(entry?.metadata.annotations ?? {}) };
+function registrationOf(entries: readonly WorkloadEntry[] = []): Pick<Machine, 'isUnregistered' | 'connected'> {
+  const [connected] = entries.flatMap(({ metadata }) => connectedRevision(metadata.annotations ?? {}) ?? []);
+  return { isUnregistered: entries.length === 0, connected };
 }
 
 /** Whether a machine uses no istiod, or another one than its tag says. It may be pinned, or have failed with a tag that the mover has not set. */

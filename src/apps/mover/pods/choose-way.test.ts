@@ -110,6 +110,21 @@ for (const [what, object, tag, expected, isUrgent = false] of rows)
     assert.match('because' in choice ? choice.because : choice.kind, expected);
   });
 
+for (const [track, expected] of [
+  ['live', /^Service x selects the pod by the label track/],
+  ['other', /^replace$/],
+] as const)
+  test(`the way replace checks a Service for the track ${track}, if the pod has got the label track=live later`, async () => {
+    const { pod, context } = replaceable(injected('b', '1.26.0'));
+    const labelled = { ...pod, metadata: { ...pod.metadata, labels: { ...pod.metadata.labels, track: 'live' } } };
+    const items = [{ ...named('v1', 'Service'), spec: { selector: { track } } }];
+    const send = async (request: ClusterRequest) =>
+      request.path.includes('/services') ? { status: 200, body: { items } } : await context.cluster.send(request);
+    const own = { ...context, cluster: { ...context.cluster, send } };
+    const choice = await chooseWay(own, labelled, { namespace: 'shop', to: 'b', ways: ['replace'] });
+    assert.match('because' in choice ? choice.because : choice.kind, expected);
+  });
+
 test('the remedy of a refused hold first names the command that moves the pod', async () => {
   const { pod, context } = replaceable(injected('b', '1.26.0'), undefined, selectingOf(policy));
   const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'], isUrgent: true });

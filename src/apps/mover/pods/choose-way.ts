@@ -110,7 +110,7 @@ function warningRefusal(warnings: readonly Problem[], request: Request, isBack: 
   const reverted = isBack ? undefined : warnings.find(({ code }) => code === 'service-reverted');
   if (reverted !== undefined) return { because: reverted.message, hint: reverted.hint ?? '' };
   const stays = warnings.find(({ code }) => code === 'bridge-stays');
-  if (stays?.hint?.startsWith(rollOutHint) === true) return { because: stays.message, hint: rollOutHint };
+  if (stays?.hint === rollOutHint) return { because: stays.message, hint: rollOutHint };
   return stays && { because: stays.message, hint: `restart the workload${adviceToAdd.replace}` };
 }
 

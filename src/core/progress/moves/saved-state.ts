@@ -46,5 +46,7 @@ const mostMachineRows = 500;
 
 /** A revision can be text from a machine. */
 export function savedMachines(rows: readonly Machines[]): readonly Machines[] {
-  return rows.slice(0, mostMachineRows).map((row) => ({ ...row, revision: validRevisionName(row.revision ?? '') }));
+  return rows
+    .slice(0, mostMachineRows)
+    .map((row) => ({ ...row, revision: row.revision && validRevisionName(row.revision) }));
 }

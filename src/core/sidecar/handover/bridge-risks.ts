@@ -40,17 +40,20 @@ export function stayingBridge(pod: Pod, move: Move, obstacle?: string): readonly
   const { namespace, image, nowMs, rollOut } = move;
   const path = `${namespace}/${podOwnerKey(pod.metadata)}`;
   const warn = (message: string, hint: string): readonly Problem[] => [
-    { code: 'bridge-stays', severity: 'warning', path, message, hint: `${hint}: ${noRestart}` },
+    { code: 'bridge-stays', severity: 'warning', path, message, hint },
   ];
   if (rollOut !== undefined) return warn(`a second proxy would stay, because ${rollOut}`, rollOutHint);
   const lasting = lastingObstacle(pod, image) ?? obstacle;
   if (lasting !== undefined)
-    return warn(`a second proxy would stay until the pod is replaced, because ${lasting}`, 'restart the pod instead');
+    return warn(
+      `a second proxy would stay until the pod is replaced, because ${lasting}`,
+      `restart the pod instead: ${noRestart}`,
+    );
   // An unfinished move may need no further restart.
   const passing = nowMs === undefined || hasRunningBridge(pod) ? undefined : backOffObstacle(pod, image, nowMs);
   return passing === undefined
     ? []
-    : warn(`a second proxy would stay, because ${passing}`, 'wait that long if you can');
+    : warn(`a second proxy would stay, because ${passing}`, `wait that long if you can: ${noRestart}`);
 }
 
 const noRestart = 'the kubelet does not restart a second proxy that crashes';

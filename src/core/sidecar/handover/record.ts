@@ -104,7 +104,7 @@ export function hasUnfinishedCall({ metadata: { annotations = {} } }: Annotated)
 }
 
 export const unfinishedCallHint =
-  'wait for `fairway move`, or run it again if it has ended; if it reports that a second proxy stays, follow its hint';
+  'wait for `fairway move`, or run it again if it has ended; if it warns that a second proxy stays, follow that hint';
 
 /** What a pod that is moved looks like from outside: its image, its control plane and its label. */
 export interface Destination {

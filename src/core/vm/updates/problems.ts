@@ -48,7 +48,7 @@ function crashProblem(machine: Machine, { name, target }: Group): UpdateProblem 
 function istiodProblem(machine: Machine, { name, target }: Group): UpdateProblem | undefined {
   const { id, report, connected = target } = machine;
   if (connected === target || isUpdating(machine) || report?.serving !== target || !report.isIdle) return undefined;
-  const message = `${id} runs the proxy of ${target}, but uses the istiod of ${connected}`;
+  const message = `${id} runs the proxy of ${target}, but connected last to the istiod of ${connected}`;
   const hint = `check the discovery address in the artifact of ${target}, and where it leads; a corrected artifact needs a new revision name, with its own istiod`;
   return { code: 'machine-stuck', severity: 'warning', path: name, stuckGroup: name, message, hint };
 }

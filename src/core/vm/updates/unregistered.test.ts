@@ -19,3 +19,16 @@ test('machines without an entry are counted by the revision that serves, and tho
     ],
   );
 });
+
+for (const [previous, expected] of [
+  ['old', 'old'],
+  ['', undefined],
+] as const)
+  test(`a silent machine that is updated counts as ${expected}`, () => {
+    const tags = { ...machine('new').tags, [tagKeys.updating]: '2026-01-01T00:00:00Z', [tagKeys.previous]: previous };
+    const rows = unregisteredMachines([machine('new', { tags })], { targetOf: () => 'new' });
+    assert.deepEqual(
+      rows.map(({ revision }) => revision),
+      [expected],
+    );
+  });

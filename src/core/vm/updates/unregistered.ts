@@ -1,8 +1,9 @@
-// Counts the machines that have no WorkloadEntry, such as those that only call the mesh. Nothing else in the cluster shows them.
+// Counts the machines that have no WorkloadEntry. Nothing else in the cluster shows them.
 
 import type { Machines } from '../../rollout/inventory/index.ts';
+import { compareCodePoints } from '../../std/order.ts';
 import type { UpdateRules } from './decide.ts';
-import { groupOf, hasCluster, type Machine, namespaceOf, servedRevision } from './machine.ts';
+import { groupOf, hasCluster, type Machine, namespaceOf, servedRevision, tagKeys, updateOf } from './machine.ts';
 
 /** Those that have to move come first. Machines without a revision are left out. */
 export function unregisteredMachines(
@@ -11,12 +12,18 @@ export function unregisteredMachines(
 ): readonly Machines[] {
   const rows = new Map<string, Machines>();
   for (const machine of machines) {
-    const [namespace, revision] = [namespaceOf(machine), servedRevision(machine)];
+    const [namespace, revision] = [namespaceOf(machine), countedRevision(machine)];
     if (machine.isUnregistered !== true || !hasCluster(machine) || namespace === undefined || revision === '') continue;
     const key = `${groupOf(machine)} ${revision}`;
     const workload = groupOf(machine).replace(namespace, 'WorkloadGroup');
     rows.set(key, { namespace, workload, revision, count: (rows.get(key)?.count ?? 0) + 1 });
   }
   const rank = ({ namespace, revision }: Machines): number => Number(targetOf(namespace) === revision);
-  return [...rows.values()].sort((a, b) => rank(a) - rank(b));
+  const sorted = [...rows].sort(([a], [b]) => compareCodePoints(a, b)).map(([, row]) => row);
+  return sorted.sort((a, b) => rank(a) - rank(b));
+}
+
+/** If mxagent does not answer, nothing shows that the machine has followed its tag. Undefined: unknown. */
+function countedRevision(machine: Machine): string | undefined {
+  return updateOf(machine) === 'silent' ? machine.tags[tagKeys.previous] || undefined : servedRevision(machine);
 }
