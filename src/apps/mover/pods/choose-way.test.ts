@@ -152,6 +152,24 @@ test('if the first way lacks a right, the second one is tried', async () => {
   assert.match('because' in choice ? choice.because : '', /forbidden.*; in-place: /);
 });
 
+test('if the injector is down, a hold tries in place after replace, and an upgrade waits', async () => {
+  const { pod, context } = replaceable(injected('b', '1.26.0'));
+  const send = async (request: ClusterRequest) =>
+    request.method === 'POST'
+      ? { status: 500, body: { message: 'failed calling webhook' } }
+      : await context.cluster.send(request);
+  const readMetrics = () => Promise.reject(new Error('in place'));
+  const choose = (isUrgent: boolean) =>
+    chooseWay({ ...context, cluster: { ...context.cluster, send }, readMetrics }, pod, {
+      namespace: 'shop',
+      to: 'b',
+      ways: ['replace', 'in-place'],
+      isUrgent,
+    });
+  await assert.rejects(choose(true), /in place/);
+  await assert.rejects(choose(false), /failed calling webhook/);
+});
+
 /** Returns the chosen way, or the reason for the refusal. */
 async function chooseInPlace(
   pod: ReturnType<typeof injectedPod>,

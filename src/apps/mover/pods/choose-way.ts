@@ -9,7 +9,7 @@ import {
   recordOf,
   rollOutHint,
 } from '../../../core/sidecar/handover/index.ts';
-import { type Problem, UsageError } from '../../../core/std/errors.ts';
+import { type Problem, TransientError, UsageError } from '../../../core/std/errors.ts';
 import { withoutForeign } from '../../../core/workload/index.ts';
 import { lostObjects } from '../lost-objects.ts';
 import type { PodMove } from '../move-context.ts';
@@ -52,7 +52,11 @@ type Choice =
 
 export async function chooseWay(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
   const [way = 'in-place', ...others] = request.ways;
-  const first = await (way === 'in-place' ? tryInPlace : tryReplace)(context, pod, request);
+  const first = await (way === 'in-place' ? tryInPlace : tryReplace)(context, pod, request).catch((error: unknown) => {
+    // The way back in place needs no injector.
+    if (request.isUrgent !== true || !others.includes('in-place') || !isWebhookDown(error)) throw error;
+    return refused(way, { because: error.message, hint: 'repair that webhook' });
+  });
   const isImpossible = first.kind === 'refused' || (way === 'replace' && first.kind === 'later');
   if (!isImpossible || others.length === 0) return first;
   const next = await chooseWay(context, pod, { ...request, ways: others });
@@ -66,6 +70,10 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
     because: `${first.because}; ${next.way}: ${next.because}`,
     cause: first.cause ?? next.cause,
   };
+}
+
+export function isWebhookDown(error: unknown): error is TransientError {
+  return error instanceof TransientError && error.message.includes('failed calling webhook');
 }
 
 async function tryInPlace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {

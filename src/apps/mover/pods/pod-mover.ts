@@ -11,7 +11,7 @@ import {
   recordOf,
   usualPolicy,
 } from '../../../core/sidecar/handover/index.ts';
-import { TransientError, UsageError } from '../../../core/std/errors.ts';
+import { UsageError } from '../../../core/std/errors.ts';
 import { moverKey, proxyRevision, replacedKey, revisionName } from '../../../core/workload/index.ts';
 import type { MoveContext, Outcome, PodMove } from '../move-context.ts';
 import { movePod } from '../move-pod.ts';
@@ -21,7 +21,7 @@ import { withWayOut } from '../refusals.ts';
 import { replacePod } from '../replace-pod.ts';
 import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
-import { chooseWay, refused, type WayContext } from './choose-way.ts';
+import { chooseWay, isWebhookDown, refused, type WayContext } from './choose-way.ts';
 import { failed, gone, resultOf } from './result.ts';
 
 export type PodMoverContext = WayContext & Pick<MoveContext, 'sleep'>;
@@ -88,7 +88,8 @@ export class PodMover {
     const isRescue = isRecalled || (to === recorded ? wasRescue : !wasRescue);
     let choice = await chooseWay(this.#context, pod, { ...request, to, isUrgent: isRescue }).catch(
       async (error: unknown) => {
-        if (needsProxyNow(pod, error)) await this.#restoreFirst(client, pod, namespace, options);
+        // No proxy serves the pod, so it cannot wait for the injector.
+        if (hasLostBridge(pod) && isWebhookDown(error)) await this.#restoreFirst(client, pod, namespace, options);
         throw error;
       },
     );
@@ -164,11 +165,6 @@ export class PodMover {
     if (outcome.kind === 'refused') return { ...refused('replace', outcome), pauseMs: outcome.pauseMs };
     return outcome.kind === 'done' ? { ...outcome, kind: 'moved', way: 'replace' } : gone;
   }
-}
-
-/** Whether no proxy serves the pod, and its move cannot continue because an injector is down. */
-function needsProxyNow(pod: Pod, error: unknown): boolean {
-  return hasLostBridge(pod) && error instanceof TransientError && error.message.includes('failed calling webhook');
 }
 
 async function mark(client: PodClient, value: 'moving' | 'bridged' | null): Promise<void> {
