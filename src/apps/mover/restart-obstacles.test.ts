@@ -64,6 +64,27 @@ test('a stuck roll-out of its DaemonSet keeps a pod from moving, and on the way 
   assert.match(warnings.find(({ code }) => code === 'bridge-stays')?.hint ?? '', /^do not delete the pod/);
 });
 
+for (const [type, expected] of [
+  ['RollingUpdate', /^do not delete the pod/],
+  ['OnDelete', /^restart the pod/],
+] as const)
+  test(`the hint for a bridge that stays in an outdated pod of an ordered StatefulSet with ${type}`, async () => {
+    const ownerReferences = [{ kind: 'StatefulSet', name: 'db', controller: true }];
+    const spec = { containers: [{ name: 'app', livenessProbe: { failureThreshold: 1 } }] };
+    const old = injectedPod('old', { metadata: { name: 'db-0', ownerReferences }, spec });
+    const cluster = clusterWith({
+      statefulsets: [{ spec: { updateStrategy: { type } }, status: { updateRevision: 'new' } }],
+    });
+    const warnings = await readWarnings(
+      cluster,
+      old,
+      { ...move, name: 'db-0', injected: old },
+      { revision: undefined },
+    );
+    assert.match(warnings.find(({ code }) => code === 'bridge-stays')?.hint ?? '', expected);
+    assert.equal(await readControllerRefusal(cluster, old, move), undefined);
+  });
+
 /** A cluster that returns these lists. The keys are parts of paths. */
 function clusterWith(lists: Readonly<Record<string, readonly object[]>>): Cluster {
   const itemsAt = (path: string) => Object.entries(lists).find(([part]) => path.includes(part))?.[1] ?? [];

@@ -1,6 +1,7 @@
 // What in the cluster prevents the restart of a pod's own proxy.
 import { evictsUnready } from '../../core/progress/replace/index.ts';
 import {
+  awaitsRollOut,
   deadlineRefusal,
   hasRunningBridge,
   isDrained,
@@ -53,9 +54,14 @@ export async function withRollOutHint(
   refusal: Refusal,
 ): Promise<Refusal> {
   const { hint } = refusal;
-  if (hint === rollOutHint || (await readRollOutObstacle(cluster, namespace, pod)) === undefined) return refusal;
+  if (hint === rollOutHint || !(await readIsOutdated(cluster, namespace, pod))) return refusal;
   const first = `a roll-out has not reached the pod, so ${rollOutHint}`;
   return { ...refusal, hint: hint === undefined ? first : `${first}. Then ${hint}` };
+}
+
+export async function readIsOutdated(cluster: Cluster, namespace: string, pod: Pod): Promise<boolean> {
+  if (!needsRollOutCheck(pod)) return false;
+  return (await readController(cluster, namespace, pod, (each) => awaitsRollOut(pod, each))) === true;
 }
 
 export async function readRollOutObstacle(cluster: Cluster, namespace: string, pod: Pod): Promise<string | undefined> {

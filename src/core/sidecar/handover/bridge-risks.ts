@@ -33,11 +33,13 @@ interface Move {
   readonly nowMs?: number | undefined;
   /** See `rollOutObstacle`. */
   readonly rollOut?: string | undefined;
+  /** See `awaitsRollOut`. */
+  readonly isOutdated?: boolean;
 }
 
 /** A warning if the bridge will stay after a move to this image. `obstacle` is a reason outside the pod. */
 export function stayingBridge(pod: Pod, move: Move, obstacle?: string): readonly Problem[] {
-  const { namespace, image, nowMs, rollOut } = move;
+  const { namespace, image, nowMs, rollOut, isOutdated } = move;
   const path = `${namespace}/${podOwnerKey(pod.metadata)}`;
   const warn = (message: string, hint: string): readonly Problem[] => [
     { code: 'bridge-stays', severity: 'warning', path, message, hint },
@@ -47,7 +49,7 @@ export function stayingBridge(pod: Pod, move: Move, obstacle?: string): readonly
   if (lasting !== undefined)
     return warn(
       `a second proxy would stay until the pod is replaced, because ${lasting}`,
-      `restart the pod instead: ${noRestart}`,
+      isOutdated === true ? rollOutHint : `restart the pod instead: ${noRestart}`,
     );
   // An unfinished move may need no further restart.
   const passing = nowMs === undefined || hasRunningBridge(pod) ? undefined : backOffObstacle(pod, image, nowMs);

@@ -60,7 +60,13 @@ export {
 } from './metadata.ts';
 export { availabilityWait, deployRisks } from './min-ready.ts';
 export { nextStep } from './next-step.ts';
-export { keepsOldTemplate, needsRollOutCheck, rollOutHint, rollOutObstacle } from './outdated-template.ts';
+export {
+  awaitsRollOut,
+  keepsOldTemplate,
+  needsRollOutCheck,
+  rollOutHint,
+  rollOutObstacle,
+} from './outdated-template.ts';
 export { type Collectors, listenersQuery, readCollectors, withoutCollectors } from './own-streams.ts';
 export {
   bridgeStatusOf,

@@ -18,9 +18,18 @@ export function needsRollOutCheck(pod: Pod): boolean {
 /** Why the proxy must not restart; undefined if it may. */
 export function rollOutObstacle(pod: Pod, controller: JsonObject): string | undefined {
   const { kind = '', name } = ownerOf(pod) ?? {};
-  return replacesUnavailable(pod, controller) && outdatedTests.get(kind)?.(pod, controller) === true
+  return replacesUnavailable(pod, controller) && awaitsRollOut(pod, controller)
     ? `the roll-out of ${kind} ${name} has not finished, and would replace the pod while its proxy restarts`
     : undefined;
+}
+
+/** Whether a roll-out has not reached the pod yet. */
+export function awaitsRollOut(pod: Pod, controller: JsonObject): boolean {
+  return isRolling(controller) && outdatedTests.get(ownerOf(pod)?.kind ?? '')?.(pod, controller) === true;
+}
+
+function isRolling(controller: JsonObject): boolean {
+  return textAt(objectAt(objectAt(controller, 'spec'), 'updateStrategy'), 'type') !== 'OnDelete';
 }
 
 /** A deleted pod comes back from the new template. If that is broken, no pod may be left. */
@@ -28,9 +37,8 @@ export const rollOutHint = 'do not delete the pod. Wait for the roll-out; if it 
 
 /** Whether a roll-out of the controller replaces all unavailable pods at once. With OrderedReady, a StatefulSet waits for each. */
 export function replacesUnavailable(pod: Pod, controller: JsonObject): boolean {
-  const spec = objectAt(controller, 'spec');
-  const isRolling = textAt(objectAt(spec, 'updateStrategy'), 'type') !== 'OnDelete';
-  return isRolling && (ownerOf(pod)?.kind === 'DaemonSet' || spec['podManagementPolicy'] === 'Parallel');
+  const isParallel = objectAt(controller, 'spec')['podManagementPolicy'] === 'Parallel';
+  return isRolling(controller) && (ownerOf(pod)?.kind === 'DaemonSet' || isParallel);
 }
 
 /** After `kubectl rollout undo`, pods are current although they have an older generation. Only the status shows that. */
