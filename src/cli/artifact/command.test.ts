@@ -194,6 +194,13 @@ test('without the online key, the targets key is not replaced', async () => {
   assert.equal((await run('verify --store store --root keys/root.json', folder)).code, 0);
 });
 
+test('the snapshot names the hash of the list, because a restored store uses versions again', () => {
+  const read = (name: string) => readFileSync(join(original, 'store/metadata', name));
+  const { version } = JSON.parse(String(read('timestamp.json'))).signed.meta['snapshot.json'];
+  const list = JSON.parse(String(read(`${version}.snapshot.json`))).signed.meta['targets.json'];
+  assert.equal(list.hashes.sha256, sha256Hex(read(`${list.version}.targets.json`)));
+});
+
 test('an interrupted change of keys is finished by the next publish', async () => {
   const folder = copy();
   const metadata = join(folder, 'store/metadata');

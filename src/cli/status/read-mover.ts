@@ -1,6 +1,7 @@
 // Reads the holds of a cluster and the state of its mover. A cluster may have neither, and an account may lack the right to read them.
 import { type ClusterState, type MoverState, meshPath } from '../../core/progress/index.ts';
 import { activeHolds, holdsPath } from '../../core/rollout/hold/index.ts';
+import { escapeControls } from '../../core/std/escape-controls.ts';
 import { asList, asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -22,14 +23,22 @@ export async function readHoldsAndMover(
   };
   const holds = await read(holdsPath, 'the holds are');
   const { mover } = moverOf((await read(meshPath, 'the state of the mover is')) ?? {});
-  if (mover?.omittedStops !== undefined)
-    warn(
-      `the mover does not move ${pluralize(mover.omittedStops, 'more workload')}. The Mesh has no room for their names, so they are shown as moving. To find them, run \`kubectl get events -A --field-selector reason=ProxyMoveRefused\``,
-    );
+  warnOfGaps(mover, warn);
   return {
     ...(holds === undefined ? {} : { holds: activeHolds(asList(holds['items']), nowMs) }),
     ...(mover === undefined ? {} : { mover }),
   };
+}
+
+function warnOfGaps(mover: MoverState | undefined, warn: (message: string) => void): void {
+  if (mover?.omittedStops !== undefined)
+    warn(
+      `the mover does not move ${pluralize(mover.omittedStops, 'more workload')}. The Mesh has no room for their names, so they are shown as moving. To find them, run \`kubectl get events -A --field-selector reason=ProxyMoveRefused\``,
+    );
+  if (mover?.machineError !== undefined)
+    warn(
+      `the mover could not read the virtual machines, so some may not be counted: ${escapeControls(mover.machineError)}`,
+    );
 }
 
 /** The API server has validated the Mesh. */

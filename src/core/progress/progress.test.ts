@@ -234,6 +234,11 @@ test('virtual machines without an entry count as long as the mover reports them'
   assert.deepEqual([uses(dayMs), uses(2 * dayMs)], [['2 VMs'], []]);
 });
 
+test('no revision can be removed while the mover cannot read the virtual machines', () => {
+  const uses = (nowMs: number) => usesOf('1-24-5', [clusterOf({ state: { machineError: 'denied' } })], nowMs);
+  assert.deepEqual([uses(dayMs).map(({ by }) => by), uses(2 * dayMs)], [['virtual machines'], []]);
+});
+
 test('virtual machines are expected by the time at which the mover began their spread', () => {
   const machines = [{ namespace: 'shop', workload: 'WorkloadGroup/vm', revision: '1-25-2', count: 2 }];
   const expectedMs = (machineWaves: readonly Wave[]) =>

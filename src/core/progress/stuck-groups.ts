@@ -38,6 +38,13 @@ export function stuckGroupUses(cluster: ClusterState, nowMs: number) {
   }));
 }
 
+/** Without the mover's list, machines that have no WorkloadEntry are not known. */
+export function unreadMachineUses({ mover }: ClusterState, nowMs: number) {
+  if (mover?.machineError === undefined || !isSeen(mover, nowMs)) return [];
+  const how = `may still use it, because the mover cannot read them: ${mover.machineError}`;
+  return [{ by: 'virtual machines', how, remedy: "see the mover's log" }];
+}
+
 /** The reports of a mover that no longer runs would never go away. */
 function reportedGroups({ mover }: ClusterState, nowMs: number): readonly StuckGroup[] {
   return mover !== undefined && isSeen(mover, nowMs) ? (mover.stuckGroups ?? []) : [];

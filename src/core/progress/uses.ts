@@ -9,7 +9,7 @@ import { admissionUses } from './admission-uses.ts';
 import { type ClusterState, effectiveHolds, istiodServices, withUnregistered } from './cluster-state.ts';
 import { movedTagUses } from './moved-tags.ts';
 import { prunedUses } from './pruned-uses.ts';
-import { stuckGroupUses } from './stuck-groups.ts';
+import { stuckGroupUses, unreadMachineUses } from './stuck-groups.ts';
 import { workloadUses } from './workload-uses.ts';
 
 export interface Use {
@@ -60,6 +60,7 @@ function usesIn(revision: string, cluster: ClusterState, nowMs: number): readonl
     ...prunedUses(revision, cluster),
     ...machineUses(revision, withUnregistered(cluster, nowMs).inventory),
     ...stuckGroupUses(cluster, nowMs),
+    ...unreadMachineUses(cluster, nowMs),
   ];
   return uses.map((use) => ({ ...place, ...use }));
 }

@@ -1,5 +1,5 @@
 // Repeats the passes of mxrc while this replica is the leader.
-import { stuckGroups } from '../../../core/progress/moves/index.ts';
+import { shortMessage, stuckGroups } from '../../../core/progress/moves/index.ts';
 import type { Problem } from '../../../core/std/errors.ts';
 import type { UpdateProblem } from '../../../core/vm/updates/index.ts';
 import type { MoverMetrics } from '../metrics.ts';
@@ -21,11 +21,12 @@ export async function leadMachines(context: ServeContext, leadership: AbortSigna
       const logged = new Set(problems.map(keyOf));
       problems = await runPass(context, leadership, memory);
       metrics.observeMachines(problems);
-      context.onFound?.({ stuckGroups: stuckGroups(problems) });
+      context.onFound?.({ stuckGroups: stuckGroups(problems), machineError: undefined });
       for (const { severity, message, ...fields } of problems.filter((each) => !logged.has(keyOf(each))))
         log[severity === 'error' ? 'error' : 'warn'](fields, message);
     } catch (error) {
       metrics.countFailedPass();
+      context.onFound?.({ machineError: shortMessage(error instanceof Error ? error.message : String(error)) });
       log.error({ err: error }, 'this pass has changed nothing');
     }
   }

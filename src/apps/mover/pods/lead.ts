@@ -140,8 +140,10 @@ class Leader {
 
   #saved(schedule: Schedule, nowMs: number): MoverState {
     const found = this.#context.machineState?.();
-    const { stuckGroups, machineWaves, unregistered } = found ? { ...this.#state?.mesh.status?.mover, ...found } : {};
-    return { ...moverState(schedule, nowMs), ...withoutUndefined({ stuckGroups, machineWaves, unregistered }) };
+    const known = found ? { ...this.#state?.mesh.status?.mover, ...found } : {};
+    const { stuckGroups, machineWaves, unregistered, machineError } = known;
+    const machines = withoutUndefined({ stuckGroups, machineWaves, unregistered, machineError });
+    return { ...moverState(schedule, nowMs), ...machines };
   }
 
   async publish(): Promise<void> {

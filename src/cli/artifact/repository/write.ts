@@ -2,6 +2,8 @@
 // timestamp.json comes last: until then, machines see the state before.
 import { Metadata, MetaFile, type Root, Snapshot, type TargetFile, Targets, Timestamp } from '@tufjs/models';
 import { dayMs } from '../../../core/std/duration.ts';
+import { sha256Hex } from '../../../core/std/sha256.ts';
+import { encodeUtf8 } from '../../../core/std/utf8.ts';
 import { type Keys, signFor } from './keys.ts';
 import { conflict, createFile, newestFrom, notStored, pathOf, readText } from './metadata-files.ts';
 import type { Store } from './store.ts';
@@ -43,7 +45,11 @@ export async function writeTargets(signing: Signing, files: TargetFiles, nowMs: 
 /** Refers to the newest list of artifacts. This renews what expires first. */
 export async function writeSnapshot({ store, keys, root, versions }: Signing, nowMs: number): Promise<void> {
   const version = versions.snapshot + 1;
-  const meta = { 'targets.json': new MetaFile({ version: versions.targets }) };
+  // After a restore from a backup, a version is used again. Only the hash shows machines that their list is another one.
+  const list = await readText(store, `${versions.targets}.targets`);
+  if (list === undefined) throw notStored(store, pathOf(`${versions.targets}.targets`));
+  const hashes = { sha256: sha256Hex(encodeUtf8(list)) };
+  const meta = { 'targets.json': new MetaFile({ version: versions.targets, hashes }) };
   const snapshot = new Metadata(new Snapshot({ ...commonFields('snapshot', version, nowMs), meta }));
   const snapshotMeta = new MetaFile({ version });
   const timestamp = new Metadata(new Timestamp({ ...commonFields('timestamp', version, nowMs), snapshotMeta }));

@@ -12,7 +12,7 @@ export {
   withoutTag,
 } from './pending.ts';
 export { type IndexedObject, PodIndex } from './pod-index.ts';
-export { moverState, savedMachines, stuckGroups } from './saved-state.ts';
+export { moverState, savedMachines, shortMessage, stuckGroups } from './saved-state.ts';
 export {
   endMove,
   firstSchedule,

@@ -31,13 +31,15 @@ function byImportance(stops: readonly Stop[]): readonly Stop[] {
 
 const [mostGroups, longestMessage] = [100, 400];
 
+export const shortMessage = (text: string): string => text.slice(0, longestMessage).toWellFormed();
+
 /** The first problem of each group of virtual machines. A message can have text from a machine. */
 export function stuckGroups(problems: readonly (Problem & { readonly stuckGroup?: string })[]): readonly StuckGroup[] {
   const found = new Map<string, StuckGroup>();
   for (const { stuckGroup: group, path = group, message, hint = "see the mover's log" } of problems) {
     if (group === undefined || found.has(group)) continue;
     const text = path === group ? message : `${path}: ${message}`;
-    found.set(group, { group, message: text.slice(0, longestMessage).toWellFormed(), remedy: hint });
+    found.set(group, { group, message: shortMessage(text), remedy: hint });
   }
   return [...found.values()].slice(0, mostGroups);
 }
