@@ -6,6 +6,10 @@ import { readCaObstacle } from './certificate-authority.ts';
 import type { PodMove } from './move-context.ts';
 import { unanswered } from './refusals.ts';
 
+/** With another trust domain, all requests of a restarted pod can fail. */
+const differenceHint =
+  'if this difference is intended, restart the pod instead; `fairway doctor` compares the revisions';
+
 export async function readProxyRefusal(
   cluster: Cluster,
   pod: Pod,
@@ -14,7 +18,9 @@ export async function readProxyRefusal(
 ): Promise<Refusal | undefined> {
   const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);
   const quicObstacle = isRescue ? undefined : await proxy.readQuicObstacle();
-  const because = incompatibility(pod, injected) ?? caObstacle ?? quicObstacle;
+  const difference = incompatibility(pod, injected);
+  if (difference !== undefined) return { because: difference, hint: differenceHint };
+  const because = caObstacle ?? quicObstacle;
   if (because !== undefined) return { because, hint: 'restart the pod instead' };
   // In a rescue, the command waits for an answer. The mover tries again by itself. Once it has begun in place, it can take no other way.
   const reason = isRescue && !isMover ? undefined : await proxy.readUnanswered();
