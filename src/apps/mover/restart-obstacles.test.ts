@@ -64,14 +64,19 @@ test('a stuck roll-out of its DaemonSet keeps a pod from moving, and on the way 
   assert.match(warnings.find(({ code }) => code === 'bridge-stays')?.hint ?? '', /^do not delete the pod/);
 });
 
-for (const [type, expected] of [
-  ['RollingUpdate', /^do not delete the pod/],
-  ['OnDelete', /^restart the pod/],
+for (const [type, status, expected] of [
+  ['RollingUpdate', 'True', /^do not delete the pod/],
+  ['RollingUpdate', 'False', /^restart the pods that are not ready/],
+  ['OnDelete', 'True', /^restart the pod instead/],
 ] as const)
-  test(`the hint for a bridge that stays in an outdated pod of an ordered StatefulSet with ${type}`, async () => {
+  test(`the hint for a bridge that stays in an outdated pod of an ordered StatefulSet with ${type}, Ready=${status}`, async () => {
     const ownerReferences = [{ kind: 'StatefulSet', name: 'db', controller: true }];
     const spec = { containers: [{ name: 'app', livenessProbe: { failureThreshold: 1 } }] };
-    const old = injectedPod('old', { metadata: { name: 'db-0', ownerReferences }, spec });
+    const old = injectedPod('old', {
+      metadata: { name: 'db-0', ownerReferences },
+      spec,
+      status: { conditions: [{ type: 'Ready', status }] },
+    });
     const cluster = clusterWith({
       statefulsets: [{ spec: { updateStrategy: { type } }, status: { updateRevision: 'new' } }],
     });

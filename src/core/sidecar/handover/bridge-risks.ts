@@ -3,7 +3,7 @@ import type { Problem } from '../../std/errors.ts';
 import { podOwnerKey } from '../../workload/index.ts';
 import { newBridgePorts, nextBridgeName } from './bridge-ports.ts';
 import { rollOutHint } from './outdated-template.ts';
-import { bridgePrefix, hasRunningBridge, type Pod } from './pod.ts';
+import { bridgePrefix, hasRunningBridge, isPodReady, type Pod } from './pod.ts';
 import { backOffObstacle, lastingObstacle } from './restart-obstacle.ts';
 
 interface Spec {
@@ -45,11 +45,13 @@ export function stayingBridge(pod: Pod, move: Move, obstacle?: string): readonly
     { code: 'bridge-stays', severity: 'warning', path, message, hint },
   ];
   if (rollOut !== undefined) return warn(`a second proxy would stay, because ${rollOut}`, rollOutHint);
+  // The warning names the workload, whose ready pods may await a roll-out.
+  const restarted = isPodReady(pod) ? 'the pod' : 'the pods that are not ready';
   const lasting = lastingObstacle(pod, image) ?? obstacle;
   if (lasting !== undefined)
     return warn(
       `a second proxy would stay until the pod is replaced, because ${lasting}`,
-      isOutdated === true ? rollOutHint : `restart the pod instead: ${noRestart}`,
+      isOutdated === true ? rollOutHint : `restart ${restarted} instead: ${noRestart}`,
     );
   // An unfinished move may need no further restart.
   const passing = nowMs === undefined || hasRunningBridge(pod) ? undefined : backOffObstacle(pod, image, nowMs);
