@@ -46,7 +46,7 @@ for (const [apiVersion, controller, operation, isWarned] of [
   ['v1', true, 'Update', false],
   ['apps/v1', true, 'Update', false],
 ] as const)
-  test(`a Service of an owner of ${apiVersion} with controller=${controller} and the operation ${operation} is ${isWarned ? 'a' : 'no'} risk`, async () => {
+  test(`a Service whose owner has apiVersion ${apiVersion} and controller=${controller}, written with ${operation}, is ${isWarned ? 'a' : 'no'} risk`, async () => {
     const managedFields = [{ manager: 'manager', operation, fieldsV1: { 'f:metadata': { 'f:ownerReferences': {} } } }];
     const metadata = {
       name: 'web',

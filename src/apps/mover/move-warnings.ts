@@ -19,7 +19,7 @@ import { skipIfTransient } from '../shared/skipped-check.ts';
 import type { PodMove } from './move-context.ts';
 import { undoneByRestart } from './new-pod.ts';
 import { readController } from './pod-controller.ts';
-import { readIsOutdated, readRollOutObstacle } from './restart-obstacles.ts';
+import { readRollOut } from './restart-obstacles.ts';
 import { readRevertedServices } from './reverted-services.ts';
 import { readEntryObstacle } from './service-entries.ts';
 
@@ -45,9 +45,8 @@ async function readAll(cluster: Cluster, pod: Pod, move: PodMove, request: Reque
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
   const pinned = pinnedWarnings(pod, destination).map((each) => ({ ...each, path: `${namespace}/${name}` }));
   const obstacle = (stuck && stuckObstacle(pod, stuck)) ?? (await readEntryObstacle(cluster, namespace, pod));
-  const rollOut = await readRollOutObstacle(cluster, namespace, pod);
-  const isOutdated = await readIsOutdated(cluster, namespace, pod);
-  const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs, rollOut, isOutdated }, obstacle);
+  const rollOut = await readRollOut(cluster, namespace, pod);
+  const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs, rollOut }, obstacle);
   const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
   const deploys = move.isRescue === true && !isMover ? await readDeployRisks(cluster, namespace, pod) : [];
   const reverted =

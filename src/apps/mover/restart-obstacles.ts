@@ -1,15 +1,15 @@
 // What in the cluster prevents the restart of a pod's own proxy.
 import { evictsUnready } from '../../core/progress/replace/index.ts';
 import {
-  awaitsRollOut,
   deadlineRefusal,
   hasRunningBridge,
   isDrained,
   needsRollOutCheck,
   type Pod,
   type Refusal,
+  type RollOut,
   rollOutHint,
-  rollOutObstacle,
+  rollOutOf,
 } from '../../core/sidecar/handover/index.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt } from '../../core/std/json.ts';
 import { ownerOf } from '../../core/workload/index.ts';
@@ -24,7 +24,7 @@ import { readController } from './pod-controller.ts';
 export async function readObstacle(cluster: Cluster, namespace: string, pod: Pod): Promise<string | undefined> {
   return (
     (await readCaObstacle(cluster, pod)) ??
-    (await readRollOutObstacle(cluster, namespace, pod)) ??
+    (await readRollOut(cluster, namespace, pod)).obstacle ??
     (await readDrainObstacle(cluster, namespace, pod))
   );
 }
@@ -37,7 +37,7 @@ export async function readControllerRefusal(
   nowMs?: number,
 ): Promise<Refusal | undefined> {
   if (move.isRescue === true || hasRunningBridge(pod) || isDrained(pod)) return undefined;
-  const because = await readRollOutObstacle(cluster, move.namespace, pod);
+  const { obstacle: because } = await readRollOut(cluster, move.namespace, pod);
   // On the way back, the bridge stays instead.
   if (because !== undefined && !isDowngrade(pod, move)) return { because, hint: rollOutHint };
   if (nowMs === undefined) return undefined;
@@ -54,19 +54,15 @@ export async function withRollOutHint(
   refusal: Refusal,
 ): Promise<Refusal> {
   const { hint } = refusal;
-  if (hint === rollOutHint || !(await readIsOutdated(cluster, namespace, pod))) return refusal;
+  if (hint === rollOutHint || (await readRollOut(cluster, namespace, pod)).isOutdated !== true) return refusal;
   const first = `a roll-out has not reached the pod, so ${rollOutHint}`;
   return { ...refusal, hint: hint === undefined ? first : `${first}. Then ${hint}` };
 }
 
-export async function readIsOutdated(cluster: Cluster, namespace: string, pod: Pod): Promise<boolean> {
-  if (!needsRollOutCheck(pod)) return false;
-  return (await readController(cluster, namespace, pod, (each) => awaitsRollOut(pod, each))) === true;
-}
-
-export async function readRollOutObstacle(cluster: Cluster, namespace: string, pod: Pod): Promise<string | undefined> {
-  if (!needsRollOutCheck(pod)) return undefined;
-  return await readController(cluster, namespace, pod, (each) => rollOutObstacle(pod, each));
+/** Empty if no roll-out can concern the pod. */
+export async function readRollOut(cluster: Cluster, namespace: string, pod: Pod): Promise<RollOut> {
+  if (!needsRollOutCheck(pod)) return {};
+  return (await readController(cluster, namespace, pod, (each) => rollOutOf(pod, each))) ?? {};
 }
 
 /** The pod is not ready during the restart, and some budgets protect only ready pods. */

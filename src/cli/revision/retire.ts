@@ -23,16 +23,16 @@ export async function runRetire(revision: string, flags: StatesFlags, io: Io): P
   if (await reportUses(revision, states, { ...flags, output: 'table' }, io))
     return writeLine(io.stderr, `${revision} is still in use, so ${path} is not changed.`);
   const unread = unreadClusters(states);
-  if (states.shared.fleet.revisions?.get(revision)?.retired !== true) editFleet(path, revision, states, io);
-  else if (unread !== undefined) writeLine(io.stderr, `warning: ${unread}; ${unreadHint}`);
+  const isMarked = states.shared.fleet.revisions?.get(revision)?.retired === true;
+  if (unread !== undefined && !isMarked)
+    throw new UsageError(unread, { hint: `${unreadHint}. Or check each cluster and edit ${path} by hand` });
+  if (unread !== undefined) writeLine(io.stderr, `warning: ${unread}; ${unreadHint}`);
+  if (!isMarked) editFleet(path, revision, states, io);
   writeLine(io.stdout, `Nothing uses ${revision}, and ${path} marks it as retired. To remove it:`);
   for (const line of stepsOf(revision, states.clusters, flags)) writeLine(io.stdout, line);
 }
 
 function editFleet(path: string, revision: string, states: ClusterStates, io: Io): void {
-  const unread = unreadClusters(states);
-  if (unread !== undefined)
-    throw new UsageError(unread, { hint: `${unreadHint}. Or check each cluster and edit ${path} by hand` });
   // If fairway.yml lists one revision, it must list all.
   const added =
     states.shared.fleet.revisions === undefined ? revisionsOf(states).filter((name) => name !== revision) : [];

@@ -107,7 +107,7 @@ export async function observeMachines(
   const configurations = await readConfigurations(reporting, rules, readConfiguration);
   const entries = await readEntries();
   const [isHealthy, entriesOf] = [healthTest(entries), entryFinder(entries)];
-  const differing = machines.filter((each) => !reports.has(each.id)).filter(otherRevisionTest(entries));
+  const differing = machines.filter((each) => !reports.has(each.id)).filter(otherRevisionTest(entriesOf));
   const more = await readReports(differing.slice(0, reportsAtOnce), readReport);
   const observed = reporting.map((each) => ({
     ...each,
@@ -125,8 +125,7 @@ function registrationOf(entries: readonly WorkloadEntry[] = []): Pick<Machine, '
 }
 
 /** Whether a machine uses no istiod, or another one than its tag says. It may be pinned, or have failed with a tag that the mover has not set. */
-function otherRevisionTest(entries: readonly WorkloadEntry[]): (machine: CloudMachine) => boolean {
-  const entriesOf = entryFinder(entries);
+function otherRevisionTest(entriesOf: ReturnType<typeof entryFinder>): (machine: CloudMachine) => boolean {
   return (machine) => {
     const { isUnregistered, connected = revisionOf(machine) } = registrationOf(entriesOf(machine));
     return isUnregistered === true || connected !== revisionOf(machine);

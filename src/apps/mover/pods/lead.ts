@@ -117,7 +117,7 @@ class Leader {
     await reportMove(this.#context, move, result);
   }
 
-  /** Other errors come from a hold that has stopped the move, from the end of the leadership, or from a bug. */
+  /** Only a failed request can count as a refusal. Other errors mean that a hold has stopped the move, that the leadership has ended, or a bug. */
   #resultOf(error: unknown, move: Move, [way = 'in-place']: readonly Way[]): MoveResult {
     if (!(error instanceof TransientError) || this.#state === undefined)
       return { kind: 'later', because: String(error) };

@@ -45,7 +45,7 @@ export async function writeTargets(signing: Signing, files: TargetFiles, nowMs: 
 /** Refers to the newest list of artifacts. This renews what expires first. */
 export async function writeSnapshot({ store, keys, root, versions }: Signing, nowMs: number): Promise<void> {
   const version = versions.snapshot + 1;
-  // After a restore from a backup, a version is used again. Only the hash shows machines that their list is another one.
+  // After a restore from a backup, a version is used again. Without the hash, machines would keep the old list with that version.
   const list = await readText(store, `${versions.targets}.targets`);
   if (list === undefined) throw notStored(store, pathOf(`${versions.targets}.targets`));
   const hashes = { sha256: sha256Hex(encodeUtf8(list)) };

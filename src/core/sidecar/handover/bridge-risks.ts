@@ -2,7 +2,7 @@
 import type { Problem } from '../../std/errors.ts';
 import { podOwnerKey } from '../../workload/index.ts';
 import { newBridgePorts, nextBridgeName } from './bridge-ports.ts';
-import { rollOutHint } from './outdated-template.ts';
+import { type RollOut, rollOutHint } from './outdated-template.ts';
 import { bridgePrefix, hasRunningBridge, isPodReady, type Pod } from './pod.ts';
 import { backOffObstacle, lastingObstacle } from './restart-obstacle.ts';
 
@@ -31,27 +31,24 @@ interface Move {
   readonly image: string;
   /** Without it, the kubelet's back-off does not count. */
   readonly nowMs?: number | undefined;
-  /** See `rollOutObstacle`. */
-  readonly rollOut?: string | undefined;
-  /** See `awaitsRollOut`. */
-  readonly isOutdated?: boolean;
+  readonly rollOut?: RollOut;
 }
 
 /** A warning if the bridge will stay after a move to this image. `obstacle` is a reason outside the pod. */
 export function stayingBridge(pod: Pod, move: Move, obstacle?: string): readonly Problem[] {
-  const { namespace, image, nowMs, rollOut, isOutdated } = move;
+  const { namespace, image, nowMs, rollOut = {} } = move;
   const path = `${namespace}/${podOwnerKey(pod.metadata)}`;
   const warn = (message: string, hint: string): readonly Problem[] => [
     { code: 'bridge-stays', severity: 'warning', path, message, hint },
   ];
-  if (rollOut !== undefined) return warn(`a second proxy would stay, because ${rollOut}`, rollOutHint);
-  // The warning names the workload, whose ready pods may await a roll-out.
+  if (rollOut.obstacle) return warn(`a second proxy would stay, because ${rollOut.obstacle}`, rollOutHint);
+  // The warning names the whole workload. Its ready pods must not be deleted during a roll-out.
   const restarted = isPodReady(pod) ? 'the pod' : 'the pods that are not ready';
   const lasting = lastingObstacle(pod, image) ?? obstacle;
   if (lasting !== undefined)
     return warn(
       `a second proxy would stay until the pod is replaced, because ${lasting}`,
-      isOutdated === true ? rollOutHint : `restart ${restarted} instead: ${noRestart}`,
+      rollOut.isOutdated === true ? rollOutHint : `restart ${restarted} instead: ${noRestart}`,
     );
   // An unfinished move may need no further restart.
   const passing = nowMs === undefined || hasRunningBridge(pod) ? undefined : backOffObstacle(pod, image, nowMs);

@@ -61,11 +61,11 @@ export {
 export { availabilityWait, deployRisks } from './min-ready.ts';
 export { nextStep } from './next-step.ts';
 export {
-  awaitsRollOut,
   keepsOldTemplate,
   needsRollOutCheck,
+  type RollOut,
   rollOutHint,
-  rollOutObstacle,
+  rollOutOf,
 } from './outdated-template.ts';
 export { type Collectors, listenersQuery, readCollectors, withoutCollectors } from './own-streams.ts';
 export {

@@ -15,6 +15,18 @@ export function needsRollOutCheck(pod: Pod): boolean {
   return outdatedTests.has(ownerOf(pod)?.kind ?? '') && isPodReady(pod);
 }
 
+export interface RollOut {
+  /** Why the proxy must not restart. */
+  readonly obstacle?: string | undefined;
+  /** The roll-out has not reached the pod yet. */
+  readonly isOutdated?: boolean;
+}
+
+/** What a roll-out of its controller means for the pod. */
+export function rollOutOf(pod: Pod, controller: JsonObject): RollOut {
+  return { obstacle: rollOutObstacle(pod, controller), isOutdated: awaitsRollOut(pod, controller) };
+}
+
 /** Why the proxy must not restart; undefined if it may. */
 export function rollOutObstacle(pod: Pod, controller: JsonObject): string | undefined {
   const { kind = '', name } = ownerOf(pod) ?? {};
@@ -23,8 +35,7 @@ export function rollOutObstacle(pod: Pod, controller: JsonObject): string | unde
     : undefined;
 }
 
-/** Whether a roll-out has not reached the pod yet. */
-export function awaitsRollOut(pod: Pod, controller: JsonObject): boolean {
+function awaitsRollOut(pod: Pod, controller: JsonObject): boolean {
   return isRolling(controller) && outdatedTests.get(ownerOf(pod)?.kind ?? '')?.(pod, controller) === true;
 }
 
