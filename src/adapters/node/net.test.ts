@@ -20,3 +20,13 @@ test('a failure at both addresses of localhost has a reason', async () => {
   const result = await nodeNet.fetch({ method: 'GET', host: 'localhost', port: 1, path: '/', timeoutMs: 5000 });
   assert.deepEqual(result, { kind: 'failed', problem: 'connect ECONNREFUSED 127.0.0.1:1' });
 });
+
+test("the names of headers are written as Go's client writes them", async (t) => {
+  const server = createServer((request, response) => response.end(request.rawHeaders.slice(0, 4).join(' ')));
+  t.after(() => server.close());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const headers = { host: 'app', 'x-probe': 'yes' };
+  const result = await nodeNet.fetch({ method: 'GET', host: '127.0.0.1', port, path: '/', timeoutMs: 5000, headers });
+  assert.equal('body' in result && Buffer.from(result.body).toString(), 'Host app X-Probe yes');
+});

@@ -5,6 +5,7 @@ import { lookup as lookupAll } from 'node:dns/promises';
 import * as http from 'node:http';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
+import { canonicalHeaders } from '../../core/std/canonical-headers.ts';
 import { lenientParser } from '../../core/std/lenient-parser.ts';
 import type {
   DialResult,
@@ -98,7 +99,7 @@ function optionsOf(request: HttpRequest): http.RequestOptions {
     host,
     port,
     path,
-    headers: headers as http.OutgoingHttpHeaders,
+    headers: canonicalHeaders(headers) as http.OutgoingHttpHeaders,
     agent: false,
     ...lenientParser,
     setHost: !('host' in headers),

@@ -11,6 +11,7 @@ import {
 import { connect as connectTcp, type Socket, type TcpNetConnectOpts } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
+import { canonicalHeaders } from '../../core/std/canonical-headers.ts';
 import type { HttpRequest, StreamResult } from '../../ports/host.ts';
 import { failure } from './failure.ts';
 import { goTrust } from './go-trust.ts';
@@ -104,7 +105,8 @@ function sendHttp1(
   socket: Duplex,
   pending: Pending,
 ): void {
-  const options = { method, path, host, port, headers: headers as OutgoingHttpHeaders, setHost: !('host' in headers) };
+  const named = canonicalHeaders(headers) as OutgoingHttpHeaders;
+  const options = { method, path, host, port, headers: named, setHost: !('host' in headers) };
   const outgoing = request1({ ...options, createConnection: () => socket }, (response) => {
     pending.resolve({ kind: 'answer', status: response.statusCode ?? 0, headers: response.headers, body: response });
     response.once('close', pending.over);

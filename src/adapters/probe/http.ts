@@ -1,8 +1,10 @@
 // httpGet for probes and hooks. A probe succeeds with the status codes 200–399. It follows up to ten redirects to the
 // same host name; a redirect to another host is a success with a warning. A hook succeeds with any response.
 // Certificates are not verified.
+
 import { type IncomingMessage, request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
+import { canonicalHeaders } from '../../core/std/canonical-headers.ts';
 import { lenientParser } from '../../core/std/lenient-parser.ts';
 import { dialError } from './dial.ts';
 import type { Address, ProbeResult } from './probe-result.ts';
@@ -61,7 +63,7 @@ function get(url: URL, action: HttpGet, signal: AbortSignal): Promise<Response> 
   const request = url.protocol === 'https:' ? requestHttps : requestHttp;
   const sent = request(
     url,
-    { headers, signal, agent: false, rejectUnauthorized: false, ...lenientParser },
+    { headers: canonicalHeaders(headers), signal, agent: false, rejectUnauthorized: false, ...lenientParser },
     (response) => readResponse(response, resolve, reject),
   );
   sent.on('error', reject);
