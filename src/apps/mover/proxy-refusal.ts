@@ -8,7 +8,7 @@ import { unanswered } from './refusals.ts';
 
 /** With another trust domain, all requests of a restarted pod can fail. */
 const differenceHint =
-  'if this difference is intended, restart the pod instead; `fairway doctor` compares the revisions';
+  '`fairway doctor` compares the revisions; if this difference is intended and their proxies accept each other, restart the pod instead';
 
 export async function readProxyRefusal(
   cluster: Cluster,

@@ -61,7 +61,7 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
     writeProblems(problems, io);
     writeLine(io.stdout, `If the mover is on in this cluster, it moves the running pods now${exceptionOf(problems)}.`);
     const move = withAccess(`fairway move -n ${namespace}`, flags);
-    writeLine(io.stdout, `Otherwise run \`${move}\`${isFollowed ? ', or restart them' : ''}.`);
+    writeLine(io.stdout, `Otherwise run \`${move}\`.`);
     if (warning !== undefined)
       writeLine(
         io.stdout,

@@ -11,6 +11,7 @@ import {
   readMeshWide,
   readSelectingFor,
 } from '../shared/selecting-objects.ts';
+import { sharedRead } from '../shared/shared-read.ts';
 
 /** kubectl's short names. */
 const shortNames: Readonly<Record<string, string>> = {
@@ -105,25 +106,12 @@ function chainOf({ metadata }: Pod, owners: Owners): readonly string[] {
   return [`pod/${metadata.name}`, ...[first, second].filter((key) => key !== undefined)];
 }
 
-/** The lists of all namespaces are too long to read them for each pod. */
-const meshWideLifeMs = 10_000;
-
 export type ReadSelectors = (namespace: string) => Promise<readonly Selecting[]>;
 
 /** Returns a function that reads the selectors and configuration that may lose pods of a namespace when their revision changes. */
 export function revisionSelectors(cluster: Cluster, nowMs: () => number, options: MeshWideOptions = {}): ReadSelectors {
   const read = options.isForMachines === true ? readConfigurationFor : readSelectingFor;
-  let [meshWide, untilMs] = [Promise.resolve<readonly Selecting[]>([]), Number.NEGATIVE_INFINITY];
-  const readShared = (): ReturnType<typeof readMeshWide> => {
-    if (nowMs() < untilMs) return meshWide;
-    // The time counts from the end of a read, so that slow reads do not overlap.
-    [meshWide, untilMs] = [readMeshWide(cluster, options), Number.POSITIVE_INFINITY];
-    meshWide.then(
-      () => (untilMs = nowMs() + meshWideLifeMs),
-      () => (untilMs = nowMs()),
-    );
-    return meshWide;
-  };
+  const readShared = sharedRead(() => readMeshWide(cluster, options), nowMs);
   // Pods that begin to move at the same time share one read of their namespace.
   const running = new Map<string, ReturnType<ReadSelectors>>();
   return (namespace) => {

@@ -20,6 +20,8 @@ import type { Cluster } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
 import { revisionSelectors } from '../move/select-pods.ts';
 import { entriesOf } from '../shared/cluster-objects.ts';
+import { readMeshConfigMaps } from '../shared/control-planes.ts';
+import { sharedRead } from '../shared/shared-read.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
 import { cleanUp } from './clean-up.ts';
 import { OwnerFinder } from './owners.ts';
@@ -35,7 +37,7 @@ export interface Inputs {
 
 type PodSources = Pick<
   LeadContext,
-  'isServed' | 'readSelecting' | 'readMetrics' | 'readStuck' | 'readPending' | 'readProgress' | 'cleanUp'
+  'isServed' | 'readMeshes' | 'readSelecting' | 'readMetrics' | 'readStuck' | 'readPending' | 'readProgress' | 'cleanUp'
 >;
 
 export function podSources({ cluster, caches, log, readRules, nowMs }: Inputs): PodSources {
@@ -49,9 +51,7 @@ export function podSources({ cluster, caches, log, readRules, nowMs }: Inputs): 
       const pending = await owners.withOwners(pendingPods(groups, rules, caches.tags(), crashed));
       return pending.map((each) => ({ ...each, labelled: labelled.get(each.namespace) }));
     },
-    readSelecting: revisionSelectors(cluster, nowMs),
-    readMetrics: (namespace) => readMetrics(cluster, namespace),
-    readStuck: (namespace) => readStuckPods(cluster, namespace, nowMs()),
+    ...waySources(cluster, nowMs),
     readProgress: async (mover) => {
       const { files } = readRules();
       const inventory = await readInventory(cluster, files.fleet, caches.pods.pods());
@@ -61,6 +61,16 @@ export function podSources({ cluster, caches, log, readRules, nowMs }: Inputs): 
       return { ...progress, stragglers: progress.stragglers.map(withoutRelabelling) };
     },
     cleanUp,
+  };
+}
+
+/** What the choice of a way reads. */
+function waySources(cluster: Cluster, nowMs: () => number) {
+  return {
+    readMeshes: sharedRead(() => readMeshConfigMaps(cluster), nowMs),
+    readSelecting: revisionSelectors(cluster, nowMs),
+    readMetrics: (namespace: string) => readMetrics(cluster, namespace),
+    readStuck: (namespace: string) => readStuckPods(cluster, namespace, nowMs()),
   };
 }
 
@@ -74,6 +84,7 @@ export function machineSources({ cluster, caches, readRules, nowMs }: Inputs, cl
   return {
     cloud,
     readConfiguration: revisionSelectors(cluster, nowMs, { isForMachines: true }),
+    readMeshes: sharedRead(() => readMeshConfigMaps(cluster), nowMs),
     readReport,
     readEntries: () => readEntries(cluster),
     readRules: async (): Promise<UpdateRules> => {

@@ -51,6 +51,7 @@ type Finding = Pick<MeshStatus['conditions'][number], 'type' | 'status' | 'reaso
 function complete({ state }: Progress, { moved }: MeshStatus['summary']): Finding {
   const common = { type: 'Complete', message: `${moved} proxies have their revision` };
   if (state === 'finished') return { ...common, status: 'True', reason: 'AllMoved' };
+  if (state === 'unknown') return { ...common, status: 'False', reason: 'MachinesUnknown' };
   return { ...common, status: 'False', reason: 'WorkloadsRemain' };
 }
 

@@ -239,6 +239,11 @@ test('no revision can be removed while the mover cannot read the virtual machine
   assert.deepEqual([uses(dayMs).map(({ by }) => by), uses(2 * dayMs)], [['virtual machines'], []]);
 });
 
+test('an upgrade is not finished while the mover cannot read the virtual machines', () => {
+  const stateWith = (state: object) => progress({ inventory: { workloads: [] }, state }).state;
+  assert.deepEqual([stateWith({}), stateWith({ machineError: 'denied' })], ['finished', 'unknown']);
+});
+
 test('virtual machines are expected by the time at which the mover began their spread', () => {
   const machines = [{ namespace: 'shop', workload: 'WorkloadGroup/vm', revision: '1-25-2', count: 2 }];
   const expectedMs = (machineWaves: readonly Wave[]) =>

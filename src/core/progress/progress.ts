@@ -8,7 +8,7 @@ import { type ClusterState, moverCondition, withUnregistered } from './cluster-s
 import { expectedMoves, promisedByMs, waveFinder } from './dates.ts';
 import type { Progress, Remaining, Share } from './schema.ts';
 import { reasonFinder } from './stragglers.ts';
-import { uncountedGroups } from './stuck-groups.ts';
+import { hasUnreadMachines, uncountedGroups } from './stuck-groups.ts';
 import { type Counted, countWorkloads, isBehind } from './workloads.ts';
 
 export interface ProgressInput {
@@ -28,7 +28,7 @@ export function progressOf(input: ProgressInput): Progress {
   const { doneBy, remaining } = withPromisedDates(found);
   const expectedBy = dateOf(latest(found.map(({ expectedMs }) => expectedMs)));
   const isLate = stragglers.length > 0 || remaining.some((each) => missesDate(each, doneBy));
-  const known = remaining.length === 0 ? 'finished' : 'on-time';
+  const known = remaining.length === 0 ? endState(input) : 'on-time';
   return {
     version: 1,
     state: isLate ? 'late' : unreachable.length > 0 ? 'unknown' : known,
@@ -42,6 +42,10 @@ export function progressOf(input: ProgressInput): Progress {
     stragglers,
     remaining,
   };
+}
+
+function endState({ clusters, nowMs }: ProgressInput): Progress['state'] {
+  return clusters.some((each) => hasUnreadMachines(each, nowMs)) ? 'unknown' : 'finished';
 }
 
 /**

@@ -172,7 +172,7 @@ function isAllOn({ size, remaining }: Counted, revision: string): boolean {
   return remaining.pods === size && remaining.from.every((each) => each === revision);
 }
 
-const bringPods = 'delete pods that do not start; let the mover, `fairway move` or a restart change the others';
+const bringPods = 'delete pods that do not start; let the mover or `fairway move` change the others';
 
 function held({ namespace, revision, untilMs, because }: Hold, workload: Counted, cluster: ClusterState): Reason {
   const { isMachines, isBridged, isMoving } = workload;

@@ -39,9 +39,13 @@ export function stuckGroupUses(cluster: ClusterState, nowMs: number) {
 }
 
 /** Without the mover's list, machines that have no WorkloadEntry are not known. */
-export function unreadMachineUses({ mover }: ClusterState, nowMs: number) {
-  if (mover?.machineError === undefined || !isSeen(mover, nowMs)) return [];
-  const how = `may still use it, because the mover cannot read them: ${mover.machineError}`;
+export function hasUnreadMachines({ mover }: ClusterState, nowMs: number): boolean {
+  return mover?.machineError !== undefined && isSeen(mover, nowMs);
+}
+
+export function unreadMachineUses(cluster: ClusterState, nowMs: number) {
+  if (!hasUnreadMachines(cluster, nowMs)) return [];
+  const how = `may still use it, because the mover cannot read them: ${cluster.mover?.machineError}`;
   return [{ by: 'virtual machines', how, remedy: "see the mover's log" }];
 }
 

@@ -188,4 +188,5 @@ export {
   replacedKey,
   topControllers,
 } from './top-controllers.ts';
+export { distrustProblem } from './trust-domains.ts';
 export { isWindows, operatingSystemKeys } from './windows.ts';

@@ -32,9 +32,11 @@ const compared = [
   /^values\.pilot\.cni\.(?:enabled|provider)$/,
 ];
 
+export const defaultTrustDomain = 'cluster.local';
+
 /** Settings that people often write with their default. */
 const defaults: Readonly<Record<string, JsonValue>> = {
-  'meshConfig.trustDomain': 'cluster.local',
+  'meshConfig.trustDomain': defaultTrustDomain,
   'meshConfig.outboundTrafficPolicy.mode': 'ALLOW_ANY',
   'meshConfig.enableAutoMtls': true,
   'meshConfig.defaultConfig.holdApplicationUntilProxyStarts': false,

@@ -27,12 +27,12 @@ for (const [what, app, target, expected] of [
       spec: { selector: { matchLabels: app === 'pod' ? { 'statefulset.kubernetes.io/pod-name': 'db-0' } : { app } } },
     };
     const rules = { targetOf: () => target, slotOf: () => 0, mover: defaultMover };
-    const read = () =>
+    const readConfiguration = () =>
       app === 'unread' ? Promise.reject(new Error('forbidden')) : Promise.resolve(selectingOf(policy));
     const own = what.includes('without the tag')
       ? { ...machine, tags: { ...tags, [tagKeys.revision]: '' }, report: { serving: '1-2', isIdle: true } }
       : machine;
-    const machines = withLost([own], [entry], rules, await readConfigurations([own], rules, read));
+    const machines = withLost([own], [entry], rules, await readConfigurations([own], rules, { readConfiguration }));
     const { changes, problems } = decideUpdates(machines, { ...rules, isPaused: what.includes('pause') }, 0);
     const begun = changes.flatMap(({ kind }) => (kind === 'begin' ? kind : []));
     assert.equal([...begun, ...problems.map(({ path }) => path)].join(' '), expected);
@@ -42,13 +42,31 @@ for (const [name, paths] of [
   ['vm', ['shop/WorkloadGroup/vm']],
   ['other', []],
 ] as const)
-  test(`machines of shop/vm and a WorkloadGroup ${name} with the label of their old revision`, () => {
+  test(`machines of shop/vm and a WorkloadGroup ${name} with the label of their old revision`, async () => {
     const metadata = { namespace: 'shop', name, labels: { 'istio.io/rev': '1-2' } };
     const group = selectingOf({ apiVersion: 'networking.istio.io/v1', kind: 'WorkloadGroup', metadata });
     const rules = { targetOf: () => '1-3', slotOf: () => 0, mover: defaultMover };
-    const [found] = withLost([machine], [entry], rules, new Map([['shop', group]]));
+    const read = await readConfigurations([machine], rules, { readConfiguration: async () => group });
+    const [found] = withLost([machine], [entry], rules, read);
     assert.deepEqual(
       found?.lost?.map(({ path }) => path),
       paths,
     );
+  });
+
+for (const [target, expected] of [
+  ['1-3', []],
+  ['1-1', ['begin']],
+] as const)
+  test(`machines: another trust domain of ${target} is reported, and stops only an upgrade`, async () => {
+    const readMeshes = async () =>
+      ['1-2', target].map((each) => ({
+        metadata: { namespace: 'istio-system', name: `istio-${each}`, labels: { 'istio.io/rev': each } },
+        data: { mesh: `trustDomain: d${each}` },
+      }));
+    const rules = { targetOf: () => target, slotOf: () => 0, mover: defaultMover };
+    const read = await readConfigurations([machine], rules, { readConfiguration: async () => [], readMeshes });
+    const { changes, problems } = decideUpdates(withLost([machine], [entry], rules, read), rules, 0);
+    const begun = changes.flatMap(({ kind }) => (kind === 'begin' ? kind : []));
+    assert.deepEqual([begun, problems.map(({ code }) => code)], [expected, ['revision-differs']]);
   });

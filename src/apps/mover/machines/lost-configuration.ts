@@ -2,6 +2,7 @@
 import { lostProblem } from '../../../core/admission/injectors/index.ts';
 import { proxyVersions } from '../../../core/rollout/fleet/index.ts';
 import type { Problem } from '../../../core/std/errors.ts';
+import type { JsonObject } from '../../../core/std/json.ts';
 import {
   entryFinder,
   groupOf,
@@ -14,6 +15,7 @@ import {
   type WorkloadEntry,
 } from '../../../core/vm/updates/index.ts';
 import {
+  distrustProblem,
   isConfiguration,
   lostSelections,
   machineGroupKey,
@@ -21,19 +23,28 @@ import {
   type Selecting,
 } from '../../../core/workload/index.ts';
 
-/** The objects of the namespace and of the whole mesh that depend on a revision. */
-export type ReadConfiguration = (namespace: string) => Promise<readonly Selecting[]>;
+export interface ConfigurationSources {
+  /** The objects of the namespace and of the whole mesh that depend on a revision. */
+  readonly readConfiguration: (namespace: string) => Promise<readonly Selecting[]>;
+  /** The ConfigMaps of the control planes. */
+  readonly readMeshes?: () => Promise<readonly JsonObject[]>;
+}
+
+interface Configuration {
+  readonly objects: readonly Selecting[];
+  readonly distrust: (route: Route) => Problem | undefined;
+}
 
 /** By namespace. A problem if it cannot be read, which must not stop other namespaces or a rollback. */
-type Configurations = ReadonlyMap<string | undefined, readonly Selecting[] | Problem>;
+type Configurations = ReadonlyMap<string | undefined, Configuration | Problem>;
 
 /** Reads only namespaces whose machines have to change. */
 export async function readConfigurations(
   machines: readonly Reporting[],
   rules: UpdateRules,
-  read: ReadConfiguration,
+  sources: ConfigurationSources,
 ): Promise<Configurations> {
-  const found = new Map<string, readonly Selecting[] | Problem>();
+  const found = new Map<string, Configuration | Problem>();
   for (const path of new Set(machines.flatMap((each) => routeOf(each, rules)?.namespace ?? []))) {
     const unread = (error: unknown): Problem => ({
       code: 'machine-group',
@@ -41,9 +52,20 @@ export async function readConfigurations(
       path,
       message: `cannot read Istio's configuration: ${error instanceof Error ? error.message : String(error)}`,
     });
-    found.set(path, await read(path).then((all) => all.filter(isConfiguration), unread));
+    found.set(path, await readFor(path, sources).catch(unread));
   }
   return found;
+}
+
+async function readFor(namespace: string, sources: ConfigurationSources): Promise<Configuration> {
+  const objects = (await sources.readConfiguration(namespace)).filter(isConfiguration);
+  const meshes = (await sources.readMeshes?.()) ?? [];
+  const known = new Map<string, Problem | undefined>();
+  const distrust = ({ from, target }: Route): Problem | undefined => {
+    if (!known.has(from)) known.set(from, distrustProblem(meshes, { from, to: target }));
+    return known.get(from);
+  };
+  return { objects, distrust };
 }
 
 export function withLost(
@@ -58,8 +80,9 @@ export function withLost(
     const configuration = configurations.get(route?.namespace);
     if (route === undefined || configuration === undefined) return machine;
     if ('message' in configuration) return { ...machine, lost: [configuration] };
-    const found = lostSelections(configuration, [changeOf(machine, entriesOf(machine)?.[0], route)], versions);
-    return { ...machine, lost: found.map((each) => lostProblem(each, versions, `machines with ${route.target}`)) };
+    const found = lostSelections(configuration.objects, [changeOf(machine, entriesOf(machine)?.[0], route)], versions);
+    const lost = found.map((each) => lostProblem(each, versions, `machines with ${route.target}`));
+    return { ...machine, lost: lost.concat(configuration.distrust(route) ?? []) };
   });
 }
 

@@ -29,13 +29,12 @@ import {
 } from '../../../core/vm/updates/index.ts';
 import type { Cloud } from '../../../ports/cloud.ts';
 import type { Log } from '../../../ports/log.ts';
-import { type ReadConfiguration, readConfigurations, withLost } from './lost-configuration.ts';
+import { type ConfigurationSources, readConfigurations, withLost } from './lost-configuration.ts';
 import { writeAll } from './write-tags.ts';
 
-export interface Sources {
+export interface Sources extends ConfigurationSources {
   readonly cloud: Cloud;
   readonly readEntries: () => Promise<readonly WorkloadEntry[]>;
-  readonly readConfiguration: ReadConfiguration;
   /** Undefined if mxagent does not answer. */
   readonly readReport: (address: string) => Promise<HostReport | undefined>;
 }
@@ -99,12 +98,12 @@ export async function observeMachines(
   nowMs: number,
   lastCrashes?: CrashTimes,
 ): Promise<{ readonly machines: readonly Machine[]; readonly crashes: CrashTimes }> {
-  const { cloud, readEntries, readReport, readConfiguration } = sources;
+  const { cloud, readEntries, readReport } = sources;
   const machines = await cloud.list();
   const updating = machines.filter((each) => isUpdating(each) || revisionOf(each) === '');
   const reports = await readReports([...updating, ...watchedMachines(machines, rules, nowMs)], readReport);
   const reporting = machines.map((each) => ({ ...each, report: reports.get(each.id) }));
-  const configurations = await readConfigurations(reporting, rules, readConfiguration);
+  const configurations = await readConfigurations(reporting, rules, sources);
   const entries = await readEntries();
   const [isHealthy, entriesOf] = [healthTest(entries), entryFinder(entries)];
   const differing = machines.filter((each) => !reports.has(each.id)).filter(otherRevisionTest(entriesOf));

@@ -125,6 +125,23 @@ for (const [track, expected] of [
     assert.match('because' in choice ? choice.because : choice.kind, expected);
   });
 
+for (const [what, direction, expected] of [
+  ['an upgrade', {}, /^b has the trust domain b.local and a has a.local/],
+  ['a hold', { isUrgent: true }, /^replace$/],
+  ['a slow move to a lower version', { isBackward: true }, /^replace$/],
+] as const)
+  test(`the way replace compares trust domains, or does not, for ${what}`, async () => {
+    const { pod, context } = replaceable(injected('b', '1.26.0'));
+    const readMeshes = async () =>
+      ['a', 'b'].map((each) => ({
+        metadata: { name: `istio-${each}`, labels: rev(each) },
+        data: { mesh: `trustDomain: ${each}.local` },
+      }));
+    const request = { namespace: 'shop', to: 'b', ways: ['replace'], ...direction } as const;
+    const choice = await chooseWay({ ...context, readMeshes }, pod, request);
+    assert.match('because' in choice ? choice.because : choice.kind, expected);
+  });
+
 test('the remedy of a refused hold first names the command that moves the pod', async () => {
   const { pod, context } = replaceable(injected('b', '1.26.0'), undefined, selectingOf(policy));
   const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'], isUrgent: true });

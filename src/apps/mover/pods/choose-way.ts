@@ -10,7 +10,8 @@ import {
   rollOutHint,
 } from '../../../core/sidecar/handover/index.ts';
 import { type Problem, TransientError, UsageError } from '../../../core/std/errors.ts';
-import { withoutForeign } from '../../../core/workload/index.ts';
+import type { JsonObject } from '../../../core/std/json.ts';
+import { distrustProblem, proxyRevision, revisionName, withoutForeign } from '../../../core/workload/index.ts';
 import { lostObjects } from '../lost-objects.ts';
 import type { PodMove } from '../move-context.ts';
 import type { Access } from '../pod-client.ts';
@@ -23,6 +24,8 @@ export interface WayContext extends Access {
   readonly nowMs: () => number;
   /** The way back asks no injector, but it needs the control plane. */
   readonly isServed: (revision: string) => boolean;
+  /** The ConfigMaps of the control planes. */
+  readonly readMeshes?: () => Promise<readonly JsonObject[]>;
   readonly readSelecting: (namespace: string) => Promise<Wanted['selecting']>;
   readonly readMetrics: (namespace: string) => Promise<Wanted['metrics']>;
   readonly readStuck?: (namespace: string) => Promise<Wanted['stuck']>;
@@ -52,6 +55,8 @@ type Choice =
 
 export async function chooseWay(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
   const [way = 'in-place', ...others] = request.ways;
+  const distrust = await trustRefusal(context, pod, request);
+  if (distrust !== undefined) return refused(way, distrust);
   const first = await (way === 'in-place' ? tryInPlace : tryReplace)(context, pod, request).catch((error: unknown) => {
     // The way back in place needs no injector.
     if (request.isUrgent !== true || !others.includes('in-place') || !isWebhookDown(error)) throw error;
@@ -138,6 +143,14 @@ async function tryReplace(context: WayContext, pod: Pod, request: Request): Prom
   );
   if (refusal === youngLabel) return { kind: 'later', because: refusal.because };
   return refusal === undefined ? { kind: 'replace' } : refused('replace', refusal);
+}
+
+/** The way back is not refused, because the other trust domain may be its reason. */
+async function trustRefusal({ readMeshes }: WayContext, pod: Pod, request: Request): Promise<Refusal | undefined> {
+  if (request.isUrgent || request.isBackward || request.hasBegun) return undefined;
+  const change = { from: revisionName(proxyRevision(pod.metadata) ?? ''), to: request.to };
+  const problem = distrustProblem((await readMeshes?.()) ?? [], change);
+  return problem && { because: problem.message, hint: problem.hint ?? '' };
 }
 
 /** A new pod gets ready without its Service or its policies, so nothing else would stop the replacement of all pods. */
