@@ -11,6 +11,7 @@ import {
   rollOutHint,
   rollOutOf,
 } from '../../core/sidecar/handover/index.ts';
+import { TransientError } from '../../core/std/errors.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt } from '../../core/std/json.ts';
 import { ownerOf } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
@@ -54,7 +55,12 @@ export async function withRollOutHint(
   refusal: Refusal,
 ): Promise<Refusal> {
   const { hint } = refusal;
-  if (hint === rollOutHint || (await readRollOut(cluster, namespace, pod)).isOutdated !== true) return refusal;
+  if (hint === rollOutHint) return refusal;
+  const rollOut = await readRollOut(cluster, namespace, pod).catch((error: unknown) => {
+    // The refusal matters more than its hint: a move that is stopped has to continue after it.
+    if (!(error instanceof TransientError)) throw error;
+  });
+  if (rollOut?.isOutdated !== true) return refusal;
   const first = `a roll-out has not reached the pod, so ${rollOutHint}`;
   return { ...refusal, hint: hint === undefined ? first : `${first}. Then ${hint}` };
 }

@@ -37,7 +37,7 @@ function warnOfGaps(mover: MoverState | undefined, warn: (message: string) => vo
     );
   if (mover?.machineError !== undefined)
     warn(
-      `the mover could not read the virtual machines, so some may not be counted: ${escapeControls(mover.machineError)}`,
+      `the mover's last pass over the virtual machines has failed, so some may not be counted: ${escapeControls(mover.machineError)}`,
     );
 }
 

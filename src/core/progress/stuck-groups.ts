@@ -45,7 +45,7 @@ export function hasUnreadMachines({ mover }: ClusterState, nowMs: number): boole
 
 export function unreadMachineUses(cluster: ClusterState, nowMs: number) {
   if (!hasUnreadMachines(cluster, nowMs)) return [];
-  const how = `may still use it, because the mover cannot read them: ${cluster.mover?.machineError}`;
+  const how = `may still use it, because the mover's last pass over them has failed: ${cluster.mover?.machineError}`;
   return [{ by: 'virtual machines', how, remedy: "see the mover's log" }];
 }
 

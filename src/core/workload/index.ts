@@ -49,6 +49,7 @@ export {
   systemNamespaces,
   templatesKey,
   textMap,
+  topologyKeys,
   uninjectedNamespaces,
   unserved,
 } from './labels.ts';

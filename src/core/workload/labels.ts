@@ -65,3 +65,6 @@ export const templatesKey = 'inject.istio.io/templates';
 
 /** The label of the namespaces that AKS manages. Krispr leaves them out. */
 export const aksLabel = { key: 'kubernetes.azure.com/managedby', value: 'aks' } as const;
+
+/** Since version 1.35, Kubernetes copies these labels from a node to its pods. */
+export const topologyKeys: readonly string[] = ['topology.kubernetes.io/region', 'topology.kubernetes.io/zone'];

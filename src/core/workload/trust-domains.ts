@@ -19,7 +19,7 @@ export function distrustProblem(configMaps: readonly JsonObject[], { from, to }:
     severity: 'warning',
     path: next.path,
     message: `${to} has the trust domain ${next.domain} and ${from} has ${old.domain}, so requests between their proxies fail`,
-    hint: `correct meshConfig.trustDomain of ${to}, or add the domain of each revision to meshConfig.trustDomainAliases of the other`,
+    hint: 'give both revisions the same meshConfig.trustDomain, or each the domain of the other in trustDomainAliases',
   };
 }
 

@@ -2,7 +2,6 @@
 import { lostProblem } from '../../../core/admission/injectors/index.ts';
 import { proxyVersions } from '../../../core/rollout/fleet/index.ts';
 import type { Problem } from '../../../core/std/errors.ts';
-import type { JsonObject } from '../../../core/std/json.ts';
 import {
   entryFinder,
   groupOf,
@@ -22,12 +21,11 @@ import {
   revisionKey,
   type Selecting,
 } from '../../../core/workload/index.ts';
+import type { MeshSource } from '../trust-refusal.ts';
 
-export interface ConfigurationSources {
+export interface ConfigurationSources extends MeshSource {
   /** The objects of the namespace and of the whole mesh that depend on a revision. */
   readonly readConfiguration: (namespace: string) => Promise<readonly Selecting[]>;
-  /** The ConfigMaps of the control planes. */
-  readonly readMeshes?: () => Promise<readonly JsonObject[]>;
 }
 
 interface Configuration {

@@ -10,8 +10,7 @@ import {
   rollOutHint,
 } from '../../../core/sidecar/handover/index.ts';
 import { type Problem, TransientError, UsageError } from '../../../core/std/errors.ts';
-import type { JsonObject } from '../../../core/std/json.ts';
-import { distrustProblem, proxyRevision, revisionName, withoutForeign } from '../../../core/workload/index.ts';
+import { withoutForeign } from '../../../core/workload/index.ts';
 import { lostObjects } from '../lost-objects.ts';
 import type { PodMove } from '../move-context.ts';
 import type { Access } from '../pod-client.ts';
@@ -19,13 +18,12 @@ import { preparePod, type Wanted } from '../prepare.ts';
 import { withWayOut } from '../refusals.ts';
 import { replaceRefusal, youngLabel } from '../replace-pod.ts';
 import { podReader, readReplicaRefusal } from '../replicas.ts';
+import { type MeshSource, readTrustRefusal } from '../trust-refusal.ts';
 
-export interface WayContext extends Access {
+export interface WayContext extends Access, MeshSource {
   readonly nowMs: () => number;
   /** The way back asks no injector, but it needs the control plane. */
   readonly isServed: (revision: string) => boolean;
-  /** The ConfigMaps of the control planes. */
-  readonly readMeshes?: () => Promise<readonly JsonObject[]>;
   readonly readSelecting: (namespace: string) => Promise<Wanted['selecting']>;
   readonly readMetrics: (namespace: string) => Promise<Wanted['metrics']>;
   readonly readStuck?: (namespace: string) => Promise<Wanted['stuck']>;
@@ -55,7 +53,7 @@ type Choice =
 
 export async function chooseWay(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
   const [way = 'in-place', ...others] = request.ways;
-  const distrust = await trustRefusal(context, pod, request);
+  const distrust = await readTrustRefusal(context, pod, request);
   if (distrust !== undefined) return refused(way, distrust);
   const first = await (way === 'in-place' ? tryInPlace : tryReplace)(context, pod, request).catch((error: unknown) => {
     // The way back in place needs no injector.
@@ -143,14 +141,6 @@ async function tryReplace(context: WayContext, pod: Pod, request: Request): Prom
   );
   if (refusal === youngLabel) return { kind: 'later', because: refusal.because };
   return refusal === undefined ? { kind: 'replace' } : refused('replace', refusal);
-}
-
-/** The way back is not refused, because the other trust domain may be its reason. */
-async function trustRefusal({ readMeshes }: WayContext, pod: Pod, request: Request): Promise<Refusal | undefined> {
-  if (request.isUrgent || request.isBackward || request.hasBegun) return undefined;
-  const change = { from: revisionName(proxyRevision(pod.metadata) ?? ''), to: request.to };
-  const problem = distrustProblem((await readMeshes?.()) ?? [], change);
-  return problem && { because: problem.message, hint: problem.hint ?? '' };
 }
 
 /** A new pod gets ready without its Service or its policies, so nothing else would stop the replacement of all pods. */

@@ -2,22 +2,32 @@
 import { adviceToAdd } from '../../rollout/fleet/index.ts';
 import type { Pod, Refusal } from '../../sidecar/handover/index.ts';
 import { type JsonObject, nameOf, objectAt, textAt } from '../../std/json.ts';
-import { revisionKey, selectorsByLabel, selects } from '../../workload/index.ts';
+import {
+  isNear,
+  type PodSelector,
+  revisionKey,
+  selectorsByLabel,
+  selects,
+  topologyKeys,
+} from '../../workload/index.ts';
 
-/** The keys whose values the new pod lacks. The revision has its own checks. */
+/** The keys whose values the new pod lacks. The revision has its own checks, and the pod of a dry run has no node. */
 export function addedLabels({ metadata: { labels = {} } }: Pod, created: Pod): readonly string[] {
-  return Object.keys(labels).filter((key) => key !== revisionKey && created.metadata.labels?.[key] !== labels[key]);
+  const keys = Object.keys(labels).filter((key) => key !== revisionKey && !topologyKeys.includes(key));
+  return keys.filter((key) => created.metadata.labels?.[key] !== labels[key]);
 }
 
 /** @param object one that selects pods of the namespace, with its `kind` */
 export function addedLabelRefusal(pod: Pod, created: Pod, object: JsonObject): Refusal | undefined {
   const [before = {}, after = {}] = [pod, created].map(({ metadata }) => metadata.labels);
-  const key = addedLabels(pod, created).find((each) =>
-    selectorsByLabel(object, each).some(({ selector }) => selects(selector, before) && !selects(selector, after)),
-  );
+  const [kind = '', metadata] = [textAt(object, 'kind'), objectAt(object, 'metadata')];
+  const own = { kind, name: nameOf(metadata), namespace: textAt(metadata, 'namespace') };
+  const loses = (each: PodSelector): boolean =>
+    isNear({ ...each, ...own }, own.namespace) && selects(each.selector, before) && !selects(each.selector, after);
+  const key = addedLabels(pod, created).find((each) => selectorsByLabel(object, each).some(loses));
   if (key === undefined) return undefined;
   return {
-    because: `${textAt(object, 'kind')} ${nameOf(objectAt(object, 'metadata'))} selects the pod by the label ${key}, which a new pod would not have`,
-    hint: `put that label into the pod template${adviceToAdd['in-place']}`,
+    because: `${kind} ${own.name} selects the pod by the label ${key}, which a new pod would not have`,
+    hint: `if all replicas should have that label, put it into the pod template; otherwise restart the pod when it can be spared${adviceToAdd['in-place']}`,
   };
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { JsonObject } from '../../std/json.ts';
-import { rollOutObstacle } from './outdated-template.ts';
+import { rollOutOf } from './outdated-template.ts';
 import { injectedPod } from './testing/pod.ts';
 
 const labels = { 'pod-template-generation': '1', 'controller-revision-hash': 'web-a' };
@@ -33,5 +33,5 @@ for (const [kind, what, object, isReplaced] of [
   test(`a ${kind} with ${what} ${isReplaced ? 'replaces' : 'keeps'} a pod that is not ready`, () => {
     const ownerReferences = [{ kind, name: 'web', controller: true }];
     const pod = injectedPod('old', { metadata: { name: 'web-2', labels, ownerReferences } });
-    assert.equal(rollOutObstacle(pod, object) !== undefined, isReplaced);
+    assert.equal(rollOutOf(pod, object).obstacle !== undefined, isReplaced);
   });

@@ -28,7 +28,7 @@ export function rollOutOf(pod: Pod, controller: JsonObject): RollOut {
 }
 
 /** Why the proxy must not restart; undefined if it may. */
-export function rollOutObstacle(pod: Pod, controller: JsonObject): string | undefined {
+function rollOutObstacle(pod: Pod, controller: JsonObject): string | undefined {
   const { kind = '', name } = ownerOf(pod) ?? {};
   return replacesUnavailable(pod, controller) && awaitsRollOut(pod, controller)
     ? `the roll-out of ${kind} ${name} has not finished, and would replace the pod while its proxy restarts`

@@ -1,6 +1,6 @@
 // What the restart of a pod's proxy depends on in the other pods of its namespace.
 import { parseTimestamp } from '../../std/rfc3339.ts';
-import { replacedKey, revisionKey } from '../../workload/index.ts';
+import { replacedKey, revisionKey, topologyKeys } from '../../workload/index.ts';
 import { hasEnded, isDeleted, isPodReady, type Pod, proxyName } from './pod.ts';
 import { isRestartPending, recordOf } from './record.ts';
 
@@ -51,7 +51,7 @@ export function recentCrashes({ status }: Pod, nowMs: number): number {
 }
 
 /** Labels in which interchangeable replicas differ. The name and the index of a StatefulSet's pod are not listed, because subsets select by them. */
-const replicaKeys = [revisionKey, 'topology.kubernetes.io/region', 'topology.kubernetes.io/zone'];
+const replicaKeys = [revisionKey, ...topologyKeys];
 
 /** A proxy needs less time than this to start. */
 const restartMs = 60_000;

@@ -23,7 +23,7 @@ export function unregisteredMachines(
   return sorted.sort((a, b) => rank(a) - rank(b));
 }
 
-/** If mxagent does not answer, nothing shows that the machine has followed its tag. Undefined: unknown. */
+/** If mxagent does not answer during an update, the previous revision counts. Undefined: unknown. */
 function countedRevision(machine: Machine): string | undefined {
   return updateOf(machine) === 'silent' ? machine.tags[tagKeys.previous] || undefined : servedRevision(machine);
 }
