@@ -150,6 +150,12 @@ const trials: readonly Trial[] = [
     improves: { held: 'finish-after-drain', stream: 'finish-after-drain', asks: 'finish-after-drain' },
   },
   {
+    what: 'exit on zero with an idle connection, after the port of the application has closed',
+    options: { env: () => ({ ...onZero, ...farDeadline, ISTIO_META_POD_PORTS: '[{"containerPort":1}]' }) },
+    observe: heldByConnection('inbound', '127.0.0.1', '/'),
+    improves: { held: 'end-with-app', asks: 'end-with-app' },
+  },
+  {
     what: 'the application runs longer than the drain',
     options: {
       env: ({ app }) => ({ ...farDeadline, ISTIO_META_POD_PORTS: JSON.stringify([{ containerPort: app }]) }),

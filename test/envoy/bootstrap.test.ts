@@ -2,7 +2,9 @@
 // of them, with the node metadata that istiod expects.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -118,6 +120,27 @@ for (const version of envoyVersions)
       await until('all requests reach the draining agent', floodGets('503'));
     },
   );
+
+starts('an idle connection does not delay the exit after the application has ended', timeLimit, async (t) => {
+  const mesh = await newMesh();
+  const plane = await startPlane(t, mesh);
+  const env = { EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true', FAIRWAY_DRAIN_DEADLINE: '10s' };
+  const scene = await startXdsScene(t, { mesh, port: plane.port, env, config: { customConfigFile: '' } });
+  const { ports, agent } = scene;
+  await startApp(t, ports.app);
+  plane.set(...inbound(ports));
+  await waitUntilReady(scene);
+  const idle = connect(ports.inbound, '127.0.0.1').on('error', () => undefined);
+  t.after(() => idle.destroy());
+  idle.write('GET / HTTP/1.1\r\nHost: a\r\n\r\n');
+  await once(idle, 'data');
+  // Without this counter, active requests would be cut too.
+  assert.match(await textAt(ports.admin, '/stats?usedonly'), /^http\.in.*\.downstream_rq_active: /m);
+  await fetch(`http://127.0.0.1:${ports.status}/drain`, { method: 'POST' });
+  agent.process.kill('SIGTERM');
+  await agent.ended;
+  assert.equal(agent.log().at(-1)?.['because'], 'nothing-active');
+});
 
 /** The different answers to 50 requests at once. */
 async function answersTo(port: number): Promise<string> {

@@ -32,7 +32,7 @@ export function readBootstrap(sources: Sources, machine: Machine, host: Host): R
     config: proxyConfig,
     type: role,
     addresses,
-    exitOnZero: policy.exitOnZero,
+    exitOnZero: policy.endsWithApp ? 'requests' : policy.exitOnZero,
     filesSocket: machine.sockets.workload ? filesSocket : undefined,
   });
   const template = selectTemplate(sources, host);

@@ -19,6 +19,8 @@ export const improvementDocs = {
     'with exit on zero, the agent also waits while the kernel still sends the end of a response, which would be lost with the network of the pod. It does not see that with TPROXY',
   'finish-after-drain':
     'with exit on zero, SIGTERM after `/drain` still waits until no connection or request is active',
+  'end-with-app':
+    'with exit on zero, idle HTTP connections do not delay the exit once the application has ended, nor does the minimum drain of a native sidecar. A client without a sidecar would get 503 on such a connection. For this, Envoy emits the counters of `--exit-on-zero requests`',
   hasten: 'a second SIGTERM ends the drain, a third kills Envoy',
   'soft-stop':
     'the agent stops Envoy with SIGTERM, so that Envoy writes its access logs, and sends SIGKILL one second later',
@@ -43,6 +45,8 @@ export interface ProxyPolicy {
   /** The listeners close after the minimum drain, because another proxy serves their ports. Otherwise Envoy closes them after `drainDuration`. */
   readonly closesListeners: boolean;
   readonly exitOnZero: 'off' | CountUnit;
+  /** Once the application has ended, the agent counts requests. */
+  readonly endsWithApp: boolean;
   readonly terminationDrainMs: number;
   readonly minimumDrainMs: number;
   /** Longest time from the first of /drain and SIGTERM until Envoy is stopped; undefined: no limit, as in Istio's agent. */
@@ -100,10 +104,12 @@ export const assumedDeadlineMs = 25_000;
 
 export function proxyPolicy(settings: DrainSettings): ProxyPolicy {
   const enabled = enabledImprovements(settings);
+  const inboundOnly = settings.role === 'sidecar' && settings.drainOutbound !== true;
   return {
-    inboundOnly: settings.role === 'sidecar' && settings.drainOutbound !== true,
+    inboundOnly,
     closesListeners: settings.drainOutbound === true,
     exitOnZero: settings.exitOnZero,
+    endsWithApp: enabled['end-with-app'] && settings.exitOnZero !== 'off' && inboundOnly,
     terminationDrainMs: settings.terminationDrainMs,
     minimumDrainMs: settings.minimumDrainMs,
     deadline: enabled['drain-deadline'] ? deadline(settings) : undefined,

@@ -56,6 +56,8 @@ export type AppWatch =
   | { readonly kind: 'pending'; readonly requestedMs: number; readonly refusals: number }
   /** The effect `watch-app` was sent; the input `app-exited` will follow. */
   | { readonly kind: 'watched' }
+  /** The agent does not wait, but has no sign that an application has ended. */
+  | { readonly kind: 'ignored' }
   | { readonly kind: 'exited' };
 
 export interface Stopping {

@@ -148,15 +148,15 @@ const rows: readonly (readonly [
   ],
   [
     'after /drain, the assumed deadline ends exit on zero',
-    { exitOnZero: 'connections', deadlineMs: undefined, minimumDrainMs: 24_000 },
+    { exitOnZero: 'connections', deadlineMs: undefined },
     {
       inputs: [
         [0, { kind: 'drain' }],
-        [1, terminate],
+        [24, terminate],
       ],
       count: () => ({ ...active(1), afterMs: 100 }),
     },
-    ['0 start', `0 ${inbound}&skip_exit`, '24 count connections', '25 SIGTERM', '25.01 exit 0'],
+    ['0 start', `0 ${inbound}&skip_exit`, '24 count requests', '25 SIGTERM', '25.01 exit 0'],
   ],
   [
     'a slow answer delays the next poll',
@@ -234,13 +234,37 @@ const rows: readonly (readonly [
     [
       '0 start',
       `0 ${inbound}&skip_exit`,
-      '20 count connections',
-      '20.25 count connections',
-      '20.5 count connections',
+      '20 count requests',
+      '20.25 count requests',
+      '20.5 count requests',
       '20.501 SIGTERM',
       '20.511 exit 0',
     ],
   ],
+  ...(
+    [
+      ['after the end of the application, neither the minimum nor idle connections count', {}, 1, 'requests'],
+      ['--without end-with-app waits for both', { without: ['end-with-app'] }, 5, 'connections'],
+      ['a gateway waits for both, because it has no application', { role: 'router' }, 5, 'connections'],
+    ] as const
+  ).map(([what, settings, at, unit]): (typeof rows)[number] => [
+    what,
+    { exitOnZero: 'connections', ...settings },
+    {
+      inputs: [
+        [0, drain],
+        [1, terminate],
+      ],
+      count: () => active(0),
+    },
+    [
+      '0 start',
+      `0 ${'role' in settings ? '/drain_listeners?graceful' : inbound}&skip_exit`,
+      `${at} count ${unit}`,
+      `${at}.001 SIGTERM`,
+      `${at}.011 exit 0`,
+    ],
+  ]),
   [
     'with --compat istio SIGTERM after /drain does not wait',
     { exitOnZero: 'connections', compat: 'istio' },
@@ -263,7 +287,7 @@ const rows: readonly (readonly [
       ],
       count: () => ({ ...active(1), afterMs: 100 }),
     },
-    ['0 start', `0 ${inbound}&skip_exit`, '27 count connections', '28 SIGTERM', '28.01 exit 0'],
+    ['0 start', `0 ${inbound}&skip_exit`, '27 count requests', '28 SIGTERM', '28.01 exit 0'],
   ],
   [
     'SIGTERM after the deadline stops Envoy at once',
@@ -344,8 +368,8 @@ const rows: readonly (readonly [
       '2 dial 80',
       '3 count connections',
       '3 dial 80',
-      '3.25 count connections',
-      '3.5 count connections',
+      '3.25 count requests',
+      '3.5 count requests',
       '3.501 SIGTERM',
       '3.511 exit 0',
     ],
@@ -366,9 +390,9 @@ const rows: readonly (readonly [
       '1 dial 80',
       '2 count connections',
       '2 dial 80',
-      '3 count connections',
-      '4 count connections',
-      '4.25 count connections',
+      '3 count requests',
+      '4 count requests',
+      '4.25 count requests',
       '4.251 SIGTERM',
       '4.261 exit 0',
     ],
@@ -413,7 +437,7 @@ const rows: readonly (readonly [
       ],
       count: () => active(0),
     },
-    ['0 start', `0 ${inbound}&skip_exit`, '2 count connections', '2.001 SIGTERM', '2.011 exit 0'],
+    ['0 start', `0 ${inbound}&skip_exit`, '2 count requests', '2.001 SIGTERM', '2.011 exit 0'],
   ],
   [
     '--without wait-for-app does not wait for the application',

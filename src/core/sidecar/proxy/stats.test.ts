@@ -119,3 +119,12 @@ http.inbound_0.0.0.0_8080;.downstream_cx_active: ${httpConnections}
 http.inbound_0.0.0.0_8080;.downstream_rq_active: ${requests}`;
     assert.deepEqual(countActive(body, 'requests', byAddress), { kind: 'active', count, skipped: [] });
   });
+
+test('HTTP connections count as active if Envoy does not count their requests', () => {
+  const body = 'listener.0.0.0.0_15006.downstream_cx_active: 2\nhttp.in.downstream_cx_active: 2\n';
+  assert.deepEqual(countActive(body, 'requests', { ports: [], by: 'address' }), {
+    kind: 'active',
+    count: 2,
+    skipped: [],
+  });
+});

@@ -62,9 +62,14 @@ export function countActive(body: string, unit: CountUnit, own: OwnListeners): R
   if (unit === 'connections') return { kind: 'active', count: connections, skipped };
   const tunnels = values.get(tunnelsName) ?? 0;
   const requests = sum(values, (name) => isTrafficHttp(name, 'downstream_rq_active')) - tunnels;
-  const others = connections + tunnels - sum(values, (name) => isTrafficHttp(name, 'downstream_cx_active'));
+  const others = connections + tunnels - sum(values, (name) => hasRequestCounter(name, values));
   const unsent = sum(values, (name) => name === pendingBytes || isTrafficHttp(name, bufferedBytes));
   return { kind: 'active', count: Math.max(requests, Math.min(1, unsent)) + Math.max(0, others), skipped };
+}
+
+/** Whether this counts HTTP connections whose requests are counted too. A custom bootstrap may emit only the connections. */
+function hasRequestCounter(name: string, values: Stats['values']): boolean {
+  return isTrafficHttp(name, 'downstream_cx_active') && values.has(name.replace(/cx_active$/, 'rq_active'));
 }
 
 /** The ports of the listeners that `countActive` counts. */

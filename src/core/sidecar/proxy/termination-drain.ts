@@ -35,14 +35,16 @@ const requiredRefusals = 2;
 export function startTerminationDrain(policy: ProxyPolicy, { deadlineStartMs, nowMs, drainPath }: DrainStart): Step {
   // A native sidecar gets SIGTERM after /drain, when the application has exited.
   const waitsFor: AppExitCheck = drainPath === undefined ? { kind: 'none' } : policy.app;
+  const app: AppWatch = drainPath === undefined ? { kind: 'exited' } : startAppWatch(waitsFor, nowMs);
+  const skipsMinimum = policy.endsWithApp && app.kind === 'exited';
   const state: TerminationDrain = {
     at: 'draining',
     phase: 'termination',
     sigtermMs: nowMs,
     deadlineStartMs,
     ...(policy.closesListeners && { closeAtMs: deadlineStartMs + policy.minimumDrainMs }),
-    traffic: startTrafficWatch(policy, { deadlineStartMs, nowMs }),
-    app: startAppWatch(waitsFor, nowMs),
+    traffic: startTrafficWatch(policy, { deadlineStartMs, nowMs, skipsMinimum }),
+    app,
   };
   const started: ProxyEffect[] = [log(drainingEvent(policy, state, waitsFor))];
   if (drainPath !== undefined) started.push({ kind: 'drain', path: drainPath });
@@ -62,7 +64,7 @@ export function terminationDrain(policy: ProxyPolicy, state: TerminationDrain, i
     case 'counted':
       return counted(policy, state, input.reading, nowMs);
     case 'dialled':
-      return advance(policy, { ...state, app: dialled(state.app, input, nowMs) }, nowMs);
+      return advance(policy, { ...state, app: dialled(policy, state.app, input, nowMs) }, nowMs);
     case 'app-exited':
       return advance(policy, { ...state, app: { kind: 'exited' } }, nowMs);
     default:
@@ -94,7 +96,7 @@ function deadlineAtMs(policy: ProxyPolicy, state: TerminationDrain): number | un
 function startAppWatch(waitsFor: AppExitCheck, nowMs: number): AppWatch {
   switch (waitsFor.kind) {
     case 'none':
-      return { kind: 'exited' };
+      return { kind: 'ignored' };
     case 'ports':
       return { kind: 'due', atMs: nowMs + (waitsFor.afterMs ?? 0), refusals: 0 };
     case 'processes':
@@ -108,7 +110,7 @@ function advance(policy: ProxyPolicy, before: TerminationDrain, nowMs: number): 
   if (nowMs >= (deadlineAtMs(policy, state) ?? Number.POSITIVE_INFINITY))
     return stopEnvoy(policy, 'deadline', nowMs, activeCount(state));
   const ended = trafficEndReason(policy, state.traffic);
-  if (ended !== undefined && state.app.kind === 'exited') return stopEnvoy(policy, ended, nowMs);
+  if (ended !== undefined && ['exited', 'ignored'].includes(state.app.kind)) return stopEnvoy(policy, ended, nowMs);
   return sendDueQueries(policy, state, nowMs);
 }
 
@@ -121,7 +123,7 @@ function sendDueQueries(policy: ProxyPolicy, state: TerminationDrain, nowMs: num
     next = { ...next, closeAtMs: undefined };
   }
   if (traffic.kind === 'due' && nowMs >= traffic.atMs && policy.exitOnZero !== 'off') {
-    effects.push({ kind: 'count', unit: policy.exitOnZero });
+    effects.push({ kind: 'count', unit: policy.endsWithApp && app.kind === 'exited' ? 'requests' : policy.exitOnZero });
     next = { ...next, traffic: markPending(traffic, nowMs) };
   }
   if (app.kind === 'due' && nowMs >= app.atMs && policy.app.kind === 'ports') {
@@ -142,10 +144,11 @@ function counted(policy: ProxyPolicy, state: TerminationDrain, reading: Reading,
  * An application may close its ports, or have none, and still send requests. The kernel closes its connections when its
  * processes end.
  */
-function dialled(app: AppWatch, { open, outbound }: Dialled, nowMs: number): AppWatch {
+function dialled(policy: ProxyPolicy, app: AppWatch, { open, outbound }: Dialled, nowMs: number): AppWatch {
   if (app.kind !== 'pending') return app;
   const refusals = open.length === 0 && outbound === 0 ? app.refusals + 1 : 0;
-  if (refusals >= requiredRefusals) return { kind: 'exited' };
+  const hasPorts = policy.app.kind === 'ports' && policy.app.ports.length > 0;
+  if (refusals >= requiredRefusals) return { kind: hasPorts ? 'exited' : 'ignored' };
   return { kind: 'due', atMs: Math.max(app.requestedMs + dialIntervalMs, nowMs), refusals };
 }
 
