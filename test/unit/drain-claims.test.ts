@@ -14,7 +14,7 @@ const cells = allCells.map(cellName);
 const titles = globSync(['test/envoy/*.test.ts', 'src/core/sidecar/proxy/*.test.ts'], { cwd: root }).flatMap((file) =>
   readFileSync(join(root, file), 'utf8')
     .split('\n')
-    .map((line) => line.trim().replace(/^test\(/, ''))
+    .map((line) => line.trim().replace(/^(?:test|starts)\(/, ''))
     .filter((line) => /^['"`]/.test(line)),
 );
 

@@ -25,6 +25,8 @@ test('only the leader has metrics of the upgrade, and only those of its last pas
     'expected_timestamp_seconds 1799452800',
     'pods{revision="1-26-0"} 10',
     'moved_pods{revision="1-26-0"} 5',
+    'machines{revision="1-26-0"} 0',
+    'moved_machines{revision="1-26-0"} 0',
     'stragglers{because="move-failed"} 1',
     'failed_workloads{revision="1-26-0"} 3',
     'revision_stopped{revision="1-26-0"} 1',

@@ -1,6 +1,6 @@
 // The metrics of the mover. No label names a workload or a namespace, so that the number of time series stays small.
 import { Counter, collectDefaultMetrics, Gauge, Histogram, type OpenMetricsContentType, Registry } from 'prom-client';
-import { isFailure, type MeshStatusInput, stoppedRevisions } from '../../core/progress/index.ts';
+import { isFailure, type MeshStatusInput, type Share, stoppedRevisions } from '../../core/progress/index.ts';
 import { type Way, ways } from '../../core/rollout/fleet/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { parseTimestamp } from '../../core/std/rfc3339.ts';
@@ -107,6 +107,12 @@ interface PassGauge {
 
 const timestamp = (ms: number | undefined): Samples => (ms === undefined ? [] : [[ms / 1000]]);
 
+function shareGauge(name: string, key: keyof Share, help: string): PassGauge {
+  const read = ({ progress }: Pass): Samples =>
+    Object.entries(progress.revisions).map(([revision, share]) => [share[key], { revision }]);
+  return { name, help, labelNames: ['revision'], read };
+}
+
 const passGauges: readonly PassGauge[] = [
   {
     name: 'fairway_mover_last_pass_timestamp_seconds',
@@ -129,18 +135,10 @@ const passGauges: readonly PassGauge[] = [
     help: 'The expected end of the upgrade.',
     read: ({ progress }) => timestamp(parseTimestamp(progress.expectedBy)),
   },
-  {
-    name: 'fairway_mover_pods',
-    help: 'Pods that should have the revision.',
-    labelNames: ['revision'],
-    read: ({ progress }) => Object.entries(progress.revisions).map(([revision, { pods }]) => [pods, { revision }]),
-  },
-  {
-    name: 'fairway_mover_moved_pods',
-    help: 'Pods that should have the revision, and have it.',
-    labelNames: ['revision'],
-    read: ({ progress }) => Object.entries(progress.revisions).map(([revision, { moved }]) => [moved, { revision }]),
-  },
+  shareGauge('fairway_mover_pods', 'pods', 'Pods that should have the revision.'),
+  shareGauge('fairway_mover_moved_pods', 'moved', 'Pods that should have the revision, and have it.'),
+  shareGauge('fairway_mover_machines', 'machines', 'Virtual machines that should have the revision.'),
+  shareGauge('fairway_mover_moved_machines', 'movedMachines', 'Virtual machines that should have it, and have it.'),
   {
     name: 'fairway_mover_stragglers',
     help: 'Workloads that do not move by themselves.',

@@ -1,6 +1,7 @@
 // Creates, lists and releases holds.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { skippedCheck } from '../../apps/shared/skipped-check.ts';
+import { remoteFindings } from '../../core/admission/injectors/index.ts';
 import { spanMs } from '../../core/rollout/fleet-file/index.ts';
 import {
   activeHolds,
@@ -18,9 +19,10 @@ import { revisionNameProblem } from '../../core/std/revision-name.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { NamespaceRisks } from '../shared/change/namespace-risks.ts';
 import type { ClusterAccess } from '../shared/cluster-flags.ts';
-import { holdConfigMapsOf } from '../shared/cluster-objects.ts';
+import { configurationsOf, holdConfigMapsOf } from '../shared/cluster-objects.ts';
 import { connectCluster } from '../shared/connect-cluster.ts';
 import type { Io } from '../shared/io.ts';
+import { noneIfForbidden } from '../shared/list-objects.ts';
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { loadFleetFile } from '../shared/rollout-files.ts';
 import { warnOfSkippedChecks } from '../shared/warn-of-skipped-checks.ts';
@@ -79,6 +81,7 @@ async function placeAndCheck(cluster: Cluster, hold: Hold, io: Io) {
     throw error;
   });
   const problems = await warnOfSkippedChecks(cluster, async (each) => [
+    ...(await configurationsOf(each).catch(noneIfForbidden).then(remoteFindings, unchecked)),
     ...(await readHoldProblems(each, hold).catch(unchecked)),
     ...(await readNewPodProblems(each, hold).catch(unchecked)),
   ]);

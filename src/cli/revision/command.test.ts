@@ -39,7 +39,7 @@ revision tag default  stands for it                                    istioctl 
 namespace cart        istio-injection=enabled                          \`fairway adopt\` shows the next safe step
 shop/Deployment/web   new pods request it                              deploy it with \`fairway mutate\`
 cart/Deployment/cart  new pods get it from a namespace label or a tag  \`fairway adopt\` shows the next safe step
-shop/StatefulSet/db   1 running pod                                    fairway move -n shop, or replace the pods
+shop/StatefulSet/db   1 running pod                                    fairway move -n shop, or replace the pods; moved pods may still get certificates from it
 shop/Job/moved        1 moved pod with certificates from it            deploy it with \`fairway mutate\`, because new pods still request this revision
 `,
   );

@@ -134,5 +134,5 @@ function remedyFor(workload: InventoryWorkload, { revision, isHeld, isSkipped, h
   if (hasFailed) return 'its move has failed, and new pods may have the same defect: see `fairway status`';
   if (isSkipped && injected === revision) return byHand;
   // New pods may get the same revision again.
-  return `fairway move -n ${namespace}, or ${injected === revision ? byMutate : 'replace the pods'}`;
+  return `fairway move -n ${namespace}, or ${injected === revision ? byMutate : 'replace the pods'}; moved pods may still get certificates from it`;
 }
