@@ -58,7 +58,7 @@ function hookAssumptions(container: Container, containerScenario: ScenarioContai
 function runAssumption(container: Container, isRegularInit: boolean): readonly string[] {
   const { name, command } = container;
   const serves = staysShell(container)
-    ? 'its shell has no handler for the stop signal'
+    ? 'its shell does not react to the stop signal'
     : 'it runs until its stop signal and then exits with 0';
   const assumed = isRegularInit ? 'it exits with 0 at once' : serves;
   return command === undefined

@@ -2,16 +2,25 @@
 import type { Container } from '../../core/pod/lifecycle/index.ts';
 
 /**
- * Whether the shell certainly stays PID 1 without a handler, so that the stop signal has no effect. Shells can replace themselves with
+ * Whether the shell certainly stays PID 1 without a handler that runs, so that the stop signal has no effect. Shells can replace themselves with
  * their last command, but not with a pipe, a loop or `wait`. Without `command`, PID 1 is the entry point of the image.
  */
 export function staysShell({ command, args = [], lifecycle }: Container): boolean {
   if (command === undefined || mayStopApplication(lifecycle?.preStop)) return false;
   const commands = commandsOf(scriptOf([...command, ...args]));
+  if (delaysTrap(commands)) return true;
   if (commands.some((each) => mayTrap.test(each) || followsProcess.test(each) || isExec(each))) return false;
   const last = commands.findLast((each) => !closingCommand.test(each)) ?? '';
   const isFollowed = last !== '' && /^(?:echo|exit)(?:\s|$)/.test(commands.at(-1) ?? '');
   return isFollowed || /\||^(?:done|wait)(?:\s|$)/.test(last);
+}
+
+/** A shell with a trap does not replace itself, and runs the trap only after its foreground command. `wait` and loops end in time. */
+function delaysTrap(commands: readonly string[]): boolean {
+  const hasTrap = commands.some((each) => /^trap\s+[^\s-].*\s(?:(?:SIG)?TERM|15)(?:\s|$)/i.test(each));
+  const mayReturn = /(?:^|\s)(?:wait|read|done|sleep|source|\.)(?:\s|$)/;
+  const last = commands.findLast((each) => !closingCommand.test(each)) ?? '';
+  return hasTrap && !/^trap\s|&$/.test(last) && !commands.some((each) => mayReturn.test(each) || isExec(each));
 }
 
 /** A file that the shell reads can set a trap too. */
