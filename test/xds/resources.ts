@@ -92,7 +92,7 @@ export function listener(
   );
   const filters = [...discovered, router].map((filter) => [5, filter] as const);
   const logs = accessLog === undefined ? [] : [[13, fileLog(accessLog)] as const];
-  const manager = encode([2, name], [3, encode([1, overAds], [2, routeName])], ...filters, ...logs);
+  const manager = encode([2, `${direction}_${name}`], [3, encode([1, overAds], [2, routeName])], ...filters, ...logs);
   const filter = encode(
     [1, 'envoy.filters.network.http_connection_manager'],
     [4, any('envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager', manager)],

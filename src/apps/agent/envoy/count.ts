@@ -4,6 +4,7 @@ import {
   countActive,
   countQuery,
   needsSendQueues,
+  type PollUnit,
   type Reading,
   readSendQueues,
   trafficPorts,
@@ -18,7 +19,7 @@ const timeoutMs = 2000;
 export async function count(
   { admin, ownListeners, policy }: EnvoyOptions,
   host: Host,
-  { unit, pid }: { readonly unit: 'connections' | 'requests'; readonly pid: number | undefined },
+  { unit, pid }: { readonly unit: PollUnit; readonly pid: number | undefined },
 ): Promise<Reading> {
   const timeBefore = mainThreadTime(host, pid);
   const response = await requestAdmin(host, { method: 'GET', admin, path: countQuery(unit), timeoutMs });

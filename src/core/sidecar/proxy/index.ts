@@ -25,6 +25,7 @@ export {
   improvementDocs,
   improvements,
   isImprovementEnabled,
+  type PollUnit,
   type ProxyPolicy,
   proxyPolicy,
 } from './policy.ts';

@@ -20,7 +20,7 @@ export const improvementDocs = {
   'finish-after-drain':
     'with exit on zero, SIGTERM after `/drain` still waits until no connection or request is active',
   'end-with-app':
-    'with exit on zero, idle HTTP connections do not delay the exit once the application has ended, nor does the minimum drain of a native sidecar. A client without a sidecar would get 503 on such a connection. For this, Envoy emits the counters of `--exit-on-zero requests`',
+    'with exit on zero, idle inbound HTTP connections do not delay the exit once the application has ended, nor does the minimum drain of a native sidecar. A client without a sidecar would get 503 on such a connection. For this, Envoy emits the counters of `--exit-on-zero requests`',
   hasten: 'a second SIGTERM ends the drain, a third kills Envoy',
   'soft-stop':
     'the agent stops Envoy with SIGTERM, so that Envoy writes its access logs, and sends SIGKILL one second later',
@@ -39,13 +39,16 @@ export const improvements = Object.keys(improvementDocs) as readonly Improvement
 /** What "exit on zero" counts. */
 export type CountUnit = 'connections' | 'requests';
 
+/** `inbound-requests`: as `requests`, but each outbound connection counts too, because it shows that a process of the pod still runs. */
+export type PollUnit = CountUnit | 'inbound-requests';
+
 export interface ProxyPolicy {
   /** Most sidecars drain only inbound listeners, because the application may still make requests. */
   readonly inboundOnly: boolean;
   /** The listeners close after the minimum drain, because another proxy serves their ports. Otherwise Envoy closes them after `drainDuration`. */
   readonly closesListeners: boolean;
   readonly exitOnZero: 'off' | CountUnit;
-  /** Once the application has ended, the agent counts requests. */
+  /** Once the application has ended, idle inbound connections do not count. */
   readonly endsWithApp: boolean;
   readonly terminationDrainMs: number;
   readonly minimumDrainMs: number;

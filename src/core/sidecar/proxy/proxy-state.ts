@@ -1,5 +1,5 @@
 // States, inputs, effects and log events of the proxy's state machine (machine.ts).
-import type { AppExitCheck, ProxyPolicy } from './policy.ts';
+import type { AppExitCheck, PollUnit, ProxyPolicy } from './policy.ts';
 import type { Reading } from './stats.ts';
 
 export type ProxyState =
@@ -108,7 +108,7 @@ export type ProxyEffect =
   /** POST this path to Envoy's admin port. */
   | { readonly kind: 'drain'; readonly path: string }
   /** Read Envoy's counters; answer with `counted`. */
-  | { readonly kind: 'count'; readonly unit: 'connections' | 'requests' }
+  | { readonly kind: 'count'; readonly unit: PollUnit }
   /** Try to connect to each port, and count the application's outbound connections; answer with `dialled`. */
   | { readonly kind: 'dial'; readonly ports: readonly number[] }
   /** Answer with `app-exited` as soon as none of these files exists; without files, as soon as no process of another container runs. */

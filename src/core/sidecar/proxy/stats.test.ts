@@ -128,3 +128,17 @@ test('HTTP connections count as active if Envoy does not count their requests', 
     skipped: [],
   });
 });
+
+for (const [prefix, count] of [
+  ['inbound_0.0.0.0_80;', 0],
+  ['InboundPassthroughCluster;', 0],
+  ['outbound_0.0.0.0_80;', 1],
+] as const)
+  test(`after the end of the application, an idle connection of ${prefix} counts as ${count}`, () => {
+    const body = `listener.0.0.0.0_1.downstream_cx_active: 1\nhttp.${prefix}.downstream_cx_active: 1\nhttp.${prefix}.downstream_rq_active: 0`;
+    assert.deepEqual(countActive(body, 'inbound-requests', { ports: [], by: 'address' }), {
+      kind: 'active',
+      count,
+      skipped: [],
+    });
+  });

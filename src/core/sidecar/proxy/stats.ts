@@ -1,6 +1,6 @@
 // Reads Envoy's counters (`name: value` lines of /stats) and sums up the active connections or requests. Connections to
 // the agent's own listeners do not count: probes and scrapes continue until the end, so the sum would never reach zero.
-import type { CountUnit } from './policy.ts';
+import type { PollUnit } from './policy.ts';
 
 /** The result of one poll. */
 export type Reading =
@@ -44,7 +44,7 @@ const [bufferedBytes, pendingBytes] = ['downstream_cx_tx_bytes_buffered', 'http2
 const tunnelsName = 'http.connect_terminate.downstream_rq_active';
 
 /** The path on Envoy's admin port whose answer `countActive` reads. */
-export function countQuery(unit: CountUnit): string {
+export function countQuery(unit: PollUnit): string {
   const counters =
     unit === 'connections' ? 'downstream_cx_active' : `(downstream_(cx|rq)_active|${bufferedBytes}|^${pendingBytes})`;
   return `/stats?usedonly&filter=${encodeURIComponent(`${counters}$`)}`;
@@ -55,14 +55,15 @@ export function countQuery(unit: CountUnit): string {
  * `requests`: HTTP requests, plus the connections that are not HTTP, because Envoy counts nothing smaller for them.
  * Responses that are still being sent count as at least one.
  */
-export function countActive(body: string, unit: CountUnit, own: OwnListeners): Reading {
+export function countActive(body: string, unit: PollUnit, own: OwnListeners): Reading {
   if (body.trim() === '') return { kind: 'absent' };
   const { values, skipped } = parseStats(body);
   const connections = sum(values, (name) => isTrafficListener(name, own));
   if (unit === 'connections') return { kind: 'active', count: connections, skipped };
   const tunnels = values.get(tunnelsName) ?? 0;
   const requests = sum(values, (name) => isTrafficHttp(name, 'downstream_rq_active')) - tunnels;
-  const others = connections + tunnels - sum(values, (name) => hasRequestCounter(name, values));
+  const mayIdle = (name: string): boolean => unit === 'requests' || /^http\.inbound/i.test(name);
+  const others = connections + tunnels - sum(values, (name) => mayIdle(name) && hasRequestCounter(name, values));
   const unsent = sum(values, (name) => name === pendingBytes || isTrafficHttp(name, bufferedBytes));
   return { kind: 'active', count: Math.max(requests, Math.min(1, unsent)) + Math.max(0, others), skipped };
 }

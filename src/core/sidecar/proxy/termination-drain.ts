@@ -1,7 +1,7 @@
 // The drain after SIGTERM. It watches the traffic and the application at the same time, with at most one query in
 // flight for each. Envoy may stop when both have ended. The deadline, /quitquitquit and a second SIGTERM end the drain
 // earlier.
-import { type AppExitCheck, leastDrainMs, type ProxyPolicy } from './policy.ts';
+import { type AppExitCheck, type CountUnit, leastDrainMs, type PollUnit, type ProxyPolicy } from './policy.ts';
 import {
   type AppWatch,
   log,
@@ -123,7 +123,7 @@ function sendDueQueries(policy: ProxyPolicy, state: TerminationDrain, nowMs: num
     next = { ...next, closeAtMs: undefined };
   }
   if (traffic.kind === 'due' && nowMs >= traffic.atMs && policy.exitOnZero !== 'off') {
-    effects.push({ kind: 'count', unit: policy.endsWithApp && app.kind === 'exited' ? 'requests' : policy.exitOnZero });
+    effects.push({ kind: 'count', unit: unitOf(policy.exitOnZero, policy.endsWithApp && app.kind === 'exited') });
     next = { ...next, traffic: markPending(traffic, nowMs) };
   }
   if (app.kind === 'due' && nowMs >= app.atMs && policy.app.kind === 'ports') {
@@ -132,6 +132,9 @@ function sendDueQueries(policy: ProxyPolicy, state: TerminationDrain, nowMs: num
   }
   return [next, effects];
 }
+
+const unitOf = (unit: CountUnit, hasAppEnded: boolean): PollUnit =>
+  hasAppEnded && unit === 'connections' ? 'inbound-requests' : unit;
 
 function counted(policy: ProxyPolicy, state: TerminationDrain, reading: Reading, nowMs: number): Step {
   if (state.traffic.kind !== 'pending') return advance(policy, state, nowMs);
