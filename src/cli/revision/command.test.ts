@@ -534,3 +534,15 @@ test('a suggested move gets the rules of the check', async () => {
   });
   assert.ok(stdout.includes(`fairway move --config ${folder} -n shop`), stdout);
 });
+
+for (const [caAddress, isUsed] of [
+  ['istiod-1-25-2.istio-system.svc:15012', true],
+  ['istio-csr.cert-manager.svc:443', false],
+] as const)
+  test(`another revision with the CA ${caAddress} is ${isUsed ? 'a' : 'no'} user`, async () => {
+    const labels = { 'istio.io/rev': '1-26-0' };
+    const metadata = { name: 'istio-sidecar-injector-1-26-0', namespace: 'istio-system', labels };
+    const data = { values: JSON.stringify({ global: { caAddress } }) };
+    const { stdout } = await check('1-25-2', ...injectors, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
+    assert.equal(/revision 1-26-0 +its pods get certificates from istiod-1-25-2/.test(stdout), isUsed, stdout);
+  });

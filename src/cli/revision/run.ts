@@ -25,6 +25,7 @@ import {
   unreadClusters,
   unreadHint,
 } from '../status/read-clusters.ts';
+import { readCaServices } from './ca-services.ts';
 import { readDeployedRevisions } from './deployed-revisions.ts';
 import { readGatewayObjects } from './gateway-objects.ts';
 import { readReleaseTags } from './release-tags.ts';
@@ -125,8 +126,9 @@ export async function readUsers(flags: StatesFlags, io: Io): Promise<ClusterStat
   const readMore = async (cluster: ApiServer) => {
     if (flags.manifests !== undefined) writeProblems(await findGaps(cluster), io);
     const [releaseTags, gatewayObjects] = await Promise.all([readReleaseTags(cluster), readGatewayObjects(cluster)]);
+    const caServices = await readCaServices(cluster);
     const lastJobs = new Map((await readLastJobProxies(cluster)).map(({ workload, revision }) => [workload, revision]));
-    return { ...(await readWebhooks(cluster)), releaseTags, gatewayObjects, lastJobs };
+    return { ...(await readWebhooks(cluster)), releaseTags, gatewayObjects, lastJobs, caServices };
   };
   return await readClusterStates(flags, io, { readMore });
 }

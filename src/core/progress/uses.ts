@@ -55,6 +55,7 @@ function usesIn(revision: string, cluster: ClusterState, nowMs: number): readonl
     ...admissionUses(revision, cluster),
     ...movedTagUses(revision, cluster),
     ...webhookUses(revision, cluster),
+    ...caUses(revision, cluster),
     ...labelsOf(revision, inventory),
     ...workloadUses(revision, cluster),
     ...prunedUses(revision, cluster),
@@ -73,6 +74,17 @@ function machineUses(revision: string, { machines = [], revisions }: ClusterInve
     const remedy = 'check with `istioctl proxy-status` which istiod the machines use';
     return revisions.has(own) ? [] : { by, how: `${how} with an unknown revision`, remedy };
   });
+}
+
+function caUses(revision: string, cluster: ClusterState): readonly Use[] {
+  const services = istiodServices(revision, cluster);
+  return (cluster.caServices ?? [])
+    .filter((each) => each.revision !== revision && services.includes(each.service))
+    .map((each) => ({
+      by: `revision ${each.revision}`,
+      how: `its pods get certificates from ${each.service}`,
+      remedy: 'change its global.caAddress, and then replace all its pods; this check does not see those that remain',
+    }));
 }
 
 function holdUses(revision: string, cluster: ClusterState): readonly Use[] {
