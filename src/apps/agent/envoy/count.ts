@@ -6,6 +6,7 @@ import {
   needsSendQueues,
   type PollUnit,
   type Reading,
+  readAllSendQueues,
   readSendQueues,
   trafficPorts,
 } from '../../../core/sidecar/proxy/index.ts';
@@ -27,6 +28,9 @@ export async function count(
     return { ...response, isBusy: hasTimedOut(response) && mainThreadTime(host, pid) !== timeBefore };
   const reading = countActive(response.text, unit, ownListeners);
   if (!needsSendQueues(policy, reading)) return reading;
+  const open = countActive(response.text, 'connections', ownListeners);
+  if (unit === 'inbound-requests' && open.kind === 'active' && open.count > 0)
+    return readAllSendQueues(readTables(host));
   return readSendQueues(readTables(host), trafficPorts(response.text, ownListeners));
 }
 

@@ -47,5 +47,5 @@ export {
 } from './readiness.ts';
 export { parseScrapeTargets, type ScrapeTarget } from './scrape-targets.ts';
 export { runningProxyConfig } from './server-info.ts';
-export { connectionTables, countOutbound, needsSendQueues, readSendQueues } from './sockets.ts';
+export { connectionTables, countOutbound, needsSendQueues, readAllSendQueues, readSendQueues } from './sockets.ts';
 export { countActive, countQuery, type OwnListeners, parseStats, type Reading, trafficPorts } from './stats.ts';

@@ -10,15 +10,17 @@ const outboundPort = 15_001;
 const established = '01';
 /** The kernel sends this much at once (the first congestion window). */
 const smallQueueBytes = 16_384;
+/** This timer runs while the client's window is closed. */
+const windowTimer = '04';
 /** A client that has not answered this many retransmissions or probes in a row is gone. */
 const mostUnanswered = 3;
 
 function socketsOf(tables: string) {
   return tables.split('\n').map((line) => {
-    const [, local = '', , state, queues = '', , retransmits = '', , probes] = line.trim().split(/\s+/);
+    const [, local = '', , state, queues = '', timer = '', retransmits = '', , probes] = line.trim().split(/\s+/);
     const [port, unsentBytes] = [local.split(':')[1] ?? '', queues].map((hex) => Number.parseInt(hex, 16));
     const isLost = Math.max(Number.parseInt(retransmits, 16), Number(probes)) >= mostUnanswered;
-    return { port, state, unsentBytes: isLost ? 0 : (unsentBytes ?? 0) };
+    return { port, state, isBlocked: timer.startsWith(windowTimer), unsentBytes: isLost ? 0 : (unsentBytes ?? 0) };
   });
 }
 
@@ -38,7 +40,12 @@ export function needsSendQueues({ enabled, closesListeners }: ProxyPolicy, readi
  */
 export function readSendQueues(tables: string, ports: readonly number[]): Reading {
   const sending = socketsOf(tables).filter(
-    ({ port = 0, unsentBytes }) => unsentBytes > smallQueueBytes && ports.includes(port),
+    ({ port = 0, isBlocked, unsentBytes }) => unsentBytes > (isBlocked ? 0 : smallQueueBytes) && ports.includes(port),
   );
   return { kind: 'active', count: sending.length, skipped: [] };
+}
+
+/** Counts the sockets of all ports with a byte that has not arrived. Only then may an open connection be taken as idle, also with TPROXY. */
+export function readAllSendQueues(tables: string): Reading {
+  return { kind: 'active', count: socketsOf(tables).filter(({ unsentBytes }) => unsentBytes > 0).length, skipped: [] };
 }
