@@ -543,6 +543,13 @@ for (const [caAddress, isUsed] of [
     const labels = { 'istio.io/rev': '1-26-0' };
     const metadata = { name: 'istio-sidecar-injector-1-26-0', namespace: 'istio-system', labels };
     const data = { values: JSON.stringify({ global: { caAddress } }) };
-    const { stdout } = await check('1-25-2', ...injectors, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
+    const others = [...injectors, namespace('shop'), pod('shop/a', 'StatefulSet/a', '1-26-0')];
+    const { stdout, stderr } = await check('1-25-2', ...others, {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata,
+      data,
+    });
+    assert.doesNotMatch(stderr, /^error/m);
     assert.equal(/revision 1-26-0 +its pods get certificates from istiod-1-25-2/.test(stdout), isUsed, stdout);
   });
