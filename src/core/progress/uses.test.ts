@@ -66,3 +66,11 @@ test('a CronJob uses the revision of its last Job if Krispr chooses its revision
   assert.match(remedy({ kind: 'CronJob', name: 'sum' }), /next Job/);
   assert.equal(remedy({ kind: 'CronJob', name: 'sum', revision: newer, injected: newer }), '');
 });
+
+test('a template does not request a revision whose name is now the tag of another one', () => {
+  const workloads = [
+    { namespace: 'shop', kind: 'Deployment', name: 'a', pods: 1, outsideMesh: false, revision: older },
+  ];
+  const inventory = { revisions: new Map([[newer, { tags: [older] }]]), namespaces: [], workloads };
+  assert.equal(remedy({}, { inventory }), '');
+});

@@ -31,7 +31,10 @@ export function workloadUses(revision: string, cluster: ClusterState): readonly 
   const [holds, resolve] = [effectiveHolds(cluster), resolverOf(cluster)];
   const services = istiodServices(revision, cluster);
   const failed = failedWorkloads(cluster, resolve);
-  return cluster.inventory.workloads.flatMap((workload) => {
+  // `default` can be the tag of another revision.
+  const tagged = resolveTag(revision, cluster.inventory.revisions);
+  return cluster.inventory.workloads.flatMap((written) => {
+    const workload = written.revision === revision ? { ...written, revision: tagged } : written;
     const isHeld = holds.get(workload.namespace)?.revision === revision;
     const isSkipped = workload.revision === revision && resolve(workload.namespace).kind === 'outside';
     const use =
