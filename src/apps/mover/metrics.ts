@@ -138,7 +138,11 @@ const passGauges: readonly PassGauge[] = [
   shareGauge('fairway_mover_pods', 'pods', 'Pods that should have the revision.'),
   shareGauge('fairway_mover_moved_pods', 'moved', 'Pods that should have the revision, and have it.'),
   shareGauge('fairway_mover_machines', 'machines', 'Virtual machines that should have the revision.'),
-  shareGauge('fairway_mover_moved_machines', 'movedMachines', 'Virtual machines that should have it, and have it.'),
+  shareGauge(
+    'fairway_mover_moved_machines',
+    'movedMachines',
+    'Virtual machines that should have the revision, and have it.',
+  ),
   {
     name: 'fairway_mover_stragglers',
     help: 'Workloads that do not move by themselves.',

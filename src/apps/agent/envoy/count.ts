@@ -26,11 +26,11 @@ export async function count(
   const response = await requestAdmin(host, { method: 'GET', admin, path: countQuery(unit), timeoutMs });
   if (response.kind === 'failed')
     return { ...response, isBusy: hasTimedOut(response) && mainThreadTime(host, pid) !== timeBefore };
-  const reading = countActive(response.text, unit, ownListeners);
+  const reading = countActive(response.text, unit, ownListeners, policy.emitsAllCounters);
   if (!needsSendQueues(policy, reading)) return reading;
   const open = countActive(response.text, 'connections', ownListeners);
   if (unit === 'inbound-requests' && open.kind === 'active' && open.count > 0)
-    return readAllSendQueues(readTables(host));
+    return readAllSendQueues(readTables(host), [admin.port, ...ownListeners.ports]);
   return readSendQueues(readTables(host), trafficPorts(response.text, ownListeners));
 }
 

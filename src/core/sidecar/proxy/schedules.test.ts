@@ -243,11 +243,11 @@ const rows: readonly (readonly [
   ],
   ...(
     [
-      ['after the end of the application, neither the minimum nor idle connections count', {}, 1, 'inbound-requests'],
-      ['--without end-with-app waits for both', { without: ['end-with-app'] }, 5, 'connections'],
-      ['a gateway waits for both, because it has no application', { role: 'router' }, 5, 'connections'],
+      ['after the end of the application, idle inbound connections do not count', {}, 'inbound-requests'],
+      ['--without end-with-app they count', { without: ['end-with-app'] }, 'connections'],
+      ['they count in a gateway, because it has no application', { role: 'router' }, 'connections'],
     ] as const
-  ).map(([what, settings, at, unit]): (typeof rows)[number] => [
+  ).map(([what, settings, unit]): (typeof rows)[number] => [
     what,
     { exitOnZero: 'connections', ...settings },
     {
@@ -260,9 +260,9 @@ const rows: readonly (readonly [
     [
       '0 start',
       `0 ${'role' in settings ? '/drain_listeners?graceful' : inbound}&skip_exit`,
-      `${at} count ${unit}`,
-      `${at}.001 SIGTERM`,
-      `${at}.011 exit 0`,
+      `5 count ${unit}`,
+      '5.001 SIGTERM',
+      '5.011 exit 0',
     ],
   ]),
   [

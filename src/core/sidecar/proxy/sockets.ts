@@ -45,7 +45,14 @@ export function readSendQueues(tables: string, ports: readonly number[]): Readin
   return { kind: 'active', count: sending.length, skipped: [] };
 }
 
-/** Counts the sockets of all ports with a byte that has not arrived. Only then may an open connection be taken as idle, also with TPROXY. */
-export function readAllSendQueues(tables: string): Reading {
-  return { kind: 'active', count: socketsOf(tables).filter(({ unsentBytes }) => unsentBytes > 0).length, skipped: [] };
+/**
+ * Counts the sockets with a byte that has not arrived. With TPROXY, the port of a connection is not that of its listener.
+ * @param ignored the ports of Envoy that only the agent, probes and scrapes use
+ */
+export function readAllSendQueues(tables: string, ignored: readonly number[]): Reading {
+  // In other states, SYN or FIN can count as one byte.
+  const sending = socketsOf(tables).filter(
+    ({ port = 0, state, unsentBytes }) => unsentBytes > (state === established ? 0 : 1) && !ignored.includes(port),
+  );
+  return { kind: 'active', count: sending.length, skipped: [] };
 }

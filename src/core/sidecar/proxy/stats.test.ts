@@ -142,3 +142,12 @@ for (const [prefix, count] of [
       skipped: [],
     });
   });
+
+test("with the agent's bootstrap, a connection is idle before the first request of its listener", () => {
+  const body = 'listener.0.0.0.0_15006.downstream_cx_active: 1\nhttp.in.downstream_cx_active: 1\n';
+  assert.deepEqual(countActive(body, 'requests', { ports: [], by: 'address' }, true), {
+    kind: 'active',
+    count: 0,
+    skipped: [],
+  });
+});

@@ -55,22 +55,21 @@ export function countQuery(unit: PollUnit): string {
  * `requests`: HTTP requests, plus the connections that are not HTTP, because Envoy counts nothing smaller for them.
  * Responses that are still being sent count as at least one.
  */
-export function countActive(body: string, unit: PollUnit, own: OwnListeners): Reading {
+export function countActive(body: string, unit: PollUnit, own: OwnListeners, emitsAllCounters = false): Reading {
   if (body.trim() === '') return { kind: 'absent' };
   const { values, skipped } = parseStats(body);
   const connections = sum(values, (name) => isTrafficListener(name, own));
   if (unit === 'connections') return { kind: 'active', count: connections, skipped };
   const tunnels = values.get(tunnelsName) ?? 0;
   const requests = sum(values, (name) => isTrafficHttp(name, 'downstream_rq_active')) - tunnels;
-  const mayIdle = (name: string): boolean => unit === 'requests' || /^http\.inbound/i.test(name);
-  const others = connections + tunnels - sum(values, (name) => mayIdle(name) && hasRequestCounter(name, values));
+  // A custom bootstrap may emit only the connections. With any bootstrap, a counter is missing until its first use.
+  const hasRequests = (name: string): boolean => values.has(name.replace(/cx_active$/, 'rq_active'));
+  const mayIdle = (name: string): boolean =>
+    unit === 'requests' ? emitsAllCounters || hasRequests(name) : /^http\.inbound/i.test(name) && hasRequests(name);
+  const others =
+    connections + tunnels - sum(values, (name) => isTrafficHttp(name, 'downstream_cx_active') && mayIdle(name));
   const unsent = sum(values, (name) => name === pendingBytes || isTrafficHttp(name, bufferedBytes));
   return { kind: 'active', count: Math.max(requests, Math.min(1, unsent)) + Math.max(0, others), skipped };
-}
-
-/** Whether this counts HTTP connections whose requests are counted too. A custom bootstrap may emit only the connections. */
-function hasRequestCounter(name: string, values: Stats['values']): boolean {
-  return isTrafficHttp(name, 'downstream_cx_active') && values.has(name.replace(/cx_active$/, 'rq_active'));
 }
 
 /** The ports of the listeners that `countActive` counts. */

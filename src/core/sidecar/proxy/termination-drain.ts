@@ -36,14 +36,13 @@ export function startTerminationDrain(policy: ProxyPolicy, { deadlineStartMs, no
   // A native sidecar gets SIGTERM after /drain, when the application has exited.
   const waitsFor: AppExitCheck = drainPath === undefined ? { kind: 'none' } : policy.app;
   const app: AppWatch = drainPath === undefined ? { kind: 'exited' } : startAppWatch(waitsFor, nowMs);
-  const skipsMinimum = policy.endsWithApp && app.kind === 'exited';
   const state: TerminationDrain = {
     at: 'draining',
     phase: 'termination',
     sigtermMs: nowMs,
     deadlineStartMs,
     ...(policy.closesListeners && { closeAtMs: deadlineStartMs + policy.minimumDrainMs }),
-    traffic: startTrafficWatch(policy, { deadlineStartMs, nowMs, skipsMinimum }),
+    traffic: startTrafficWatch(policy, { deadlineStartMs, nowMs }),
     app,
   };
   const started: ProxyEffect[] = [log(drainingEvent(policy, state, waitsFor))];

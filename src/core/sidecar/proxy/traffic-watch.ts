@@ -25,18 +25,15 @@ const maxBusyPolls = 60;
 interface WatchStart {
   readonly deadlineStartMs: number;
   readonly nowMs: number;
-  readonly skipsMinimum: boolean;
 }
 
 /** With exit on zero, the first poll comes one interval after the minimum drain, because Istio's ticker starts then. */
-export function startTrafficWatch(policy: ProxyPolicy, start: WatchStart): TrafficWatch {
-  const { deadlineStartMs, nowMs, skipsMinimum } = start;
+export function startTrafficWatch(policy: ProxyPolicy, { deadlineStartMs, nowMs }: WatchStart): TrafficWatch {
   if (policy.exitOnZero === 'off')
     return { kind: 'timer', untilMs: nowMs + policy.terminationDrainMs, because: 'time-is-over' };
   const firstMs = deadlineStartMs + policy.minimumDrainMs + (deadlineStartMs === nowMs ? pollIntervalMs : 0);
   const consecutiveZeros = requiredZeros(policy) - 1;
-  const atMs = skipsMinimum ? nowMs : Math.max(firstMs, nowMs);
-  return { kind: 'due', atMs, consecutiveErrors: 0, active: undefined, consecutiveZeros };
+  return { kind: 'due', atMs: Math.max(firstMs, nowMs), consecutiveErrors: 0, active: undefined, consecutiveZeros };
 }
 
 /**
