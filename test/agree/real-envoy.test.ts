@@ -151,7 +151,15 @@ const trials: readonly Trial[] = [
   },
   {
     what: 'exit on zero with an idle connection, after the port of the application has closed',
-    options: { env: () => ({ ...onZero, ...farDeadline, ISTIO_META_POD_PORTS: '[{"containerPort":1}]' }) },
+    // The agent shares the machine's network here, and would wait for the send queues of other programs.
+    options: {
+      env: () => ({
+        ...onZero,
+        ...farDeadline,
+        FAIRWAY_WITHOUT: 'send-queues',
+        ISTIO_META_POD_PORTS: '[{"containerPort":1}]',
+      }),
+    },
     observe: heldByConnection('inbound', '127.0.0.1', '/'),
     improves: { held: 'end-with-app', asks: 'end-with-app' },
   },

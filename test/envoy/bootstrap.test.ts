@@ -124,7 +124,8 @@ for (const version of envoyVersions)
 starts('an idle connection does not delay the exit after the application has ended', timeLimit, async (t) => {
   const mesh = await newMesh();
   const plane = await startPlane(t, mesh);
-  const env = { EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true', FAIRWAY_DRAIN_DEADLINE: '10s' };
+  // The agent shares the machine's network here, and would wait for the send queues of other programs.
+  const env = { EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true', MINIMUM_DRAIN_DURATION: '0s', FAIRWAY_WITHOUT: 'send-queues' };
   const scene = await startXdsScene(t, { mesh, port: plane.port, env, config: { customConfigFile: '' } });
   const { ports, agent } = scene;
   await startApp(t, ports.app);
