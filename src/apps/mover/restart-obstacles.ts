@@ -57,7 +57,7 @@ export async function withRollOutHint(
   const { hint } = refusal;
   if (hint === rollOutHint) return refusal;
   const rollOut = await readRollOut(cluster, namespace, pod).catch((error: unknown) => {
-    // The refusal matters more than its hint: a move that is stopped has to continue after it.
+    // This read only improves the hint, so its failure must not replace the refusal.
     if (!(error instanceof TransientError)) throw error;
   });
   if (rollOut?.isOutdated !== true) return refusal;

@@ -12,7 +12,7 @@ type Request = { readonly to: string } & Readonly<
   Partial<Record<'isUrgent' | 'isForward' | 'isBackward' | 'hasBegun', boolean>>
 >;
 
-/** A hold or a lower version is not refused, because the other trust domain may be its reason. */
+/** Holds and downgrades are not refused, because they may undo an upgrade to a wrong trust domain. */
 export async function readTrustRefusal(source: MeshSource, pod: Pod, request: Request): Promise<Refusal | undefined> {
   if (request.isUrgent || request.isBackward || request.hasBegun) return undefined;
   const change = { from: revisionName(proxyRevision(pod.metadata) ?? ''), to: request.to };

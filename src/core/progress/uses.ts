@@ -83,7 +83,8 @@ function caUses(revision: string, cluster: ClusterState): readonly Use[] {
     .map((each) => ({
       by: `revision ${each.revision}`,
       how: `its pods get certificates from ${each.service}`,
-      remedy: 'change its global.caAddress, and then replace all its pods; this check does not see those that remain',
+      remedy:
+        'change its global.caAddress, and then replace all its pods. This check does not find pods that keep the old address',
     }));
 }
 

@@ -32,6 +32,7 @@ export function readBootstrap(sources: Sources, machine: Machine, host: Host): R
     config: proxyConfig,
     type: role,
     addresses,
+    // The drain needs the counters of requests to recognize idle connections.
     exitOnZero: policy.endsWithApp ? 'requests' : policy.exitOnZero,
     filesSocket: machine.sockets.workload ? filesSocket : undefined,
   });

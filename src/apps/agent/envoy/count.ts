@@ -28,10 +28,14 @@ export async function count(
     return { ...response, isBusy: hasTimedOut(response) && mainThreadTime(host, pid) !== timeBefore };
   const reading = countActive(response.text, unit, ownListeners, policy.emitsAllCounters);
   if (!needsSendQueues(policy, reading)) return reading;
-  const open = countActive(response.text, 'connections', ownListeners);
-  if (unit === 'inbound-requests' && open.kind === 'active' && open.count > 0)
+  if (unit === 'inbound-requests' && hasConnections(response.text, ownListeners))
     return readAllSendQueues(readTables(host), [admin.port, ...ownListeners.ports]);
   return readSendQueues(readTables(host), trafficPorts(response.text, ownListeners));
+}
+
+function hasConnections(stats: string, own: EnvoyOptions['ownListeners']): boolean {
+  const reading = countActive(stats, 'connections', own);
+  return reading.kind === 'active' && reading.count > 0;
 }
 
 /** The CPU time of the thread that serves the admin port: fields 14 and 15 of its `stat` file. Field 2 can contain any character. */

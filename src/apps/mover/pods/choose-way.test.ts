@@ -130,7 +130,7 @@ for (const [what, direction, expected] of [
   ['a hold', { isUrgent: true }, /^replace$/],
   ['a slow move to a lower version', { isBackward: true }, /^replace$/],
 ] as const)
-  test(`the way replace compares trust domains, or does not, for ${what}`, async () => {
+  test(`another trust domain stops only upgrades: ${what}`, async () => {
     const { pod, context } = replaceable(injected('b', '1.26.0'));
     const readMeshes = async () =>
       ['a', 'b'].map((each) => ({

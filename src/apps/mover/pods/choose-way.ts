@@ -52,9 +52,13 @@ type Choice =
   | Exclude<MoveResult, { readonly kind: 'moved' }>;
 
 export async function chooseWay(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
-  const [way = 'in-place', ...others] = request.ways;
   const distrust = await readTrustRefusal(context, pod, request);
-  if (distrust !== undefined) return refused(way, distrust);
+  if (distrust !== undefined) return refused(request.ways[0] ?? 'in-place', distrust);
+  return await tryWays(context, pod, request);
+}
+
+async function tryWays(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
+  const [way = 'in-place', ...others] = request.ways;
   const first = await (way === 'in-place' ? tryInPlace : tryReplace)(context, pod, request).catch((error: unknown) => {
     // The way back in place needs no injector.
     if (request.isUrgent !== true || !others.includes('in-place') || !isWebhookDown(error)) throw error;
@@ -62,7 +66,7 @@ export async function chooseWay(context: WayContext, pod: Pod, request: Request)
   });
   const isImpossible = first.kind === 'refused' || (way === 'replace' && first.kind === 'later');
   if (!isImpossible || others.length === 0) return first;
-  const next = await chooseWay(context, pod, { ...request, ways: others });
+  const next = await tryWays(context, pod, { ...request, ways: others });
   if (next.kind !== 'refused') return next;
   if (first.kind !== 'refused') return first;
   // A remedy must not advise to add the way that has just been refused.

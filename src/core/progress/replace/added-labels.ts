@@ -28,6 +28,6 @@ export function addedLabelRefusal(pod: Pod, created: Pod, object: JsonObject): R
   if (key === undefined) return undefined;
   return {
     because: `${kind} ${own.name} selects the pod by the label ${key}, which a new pod would not have`,
-    hint: `if all replicas should have that label, put it into the pod template; otherwise restart the pod when it can be spared${adviceToAdd['in-place']}`,
+    hint: `if all replicas should have that label, put it into the pod template; otherwise restart the pod when a short interruption is acceptable${adviceToAdd['in-place']}`,
   };
 }

@@ -244,8 +244,8 @@ const rows: readonly (readonly [
   ...(
     [
       ['after the end of the application, idle inbound connections do not count', {}, 'inbound-requests'],
-      ['--without end-with-app they count', { without: ['end-with-app'] }, 'connections'],
-      ['they count in a gateway, because it has no application', { role: 'router' }, 'connections'],
+      ['with --without end-with-app, idle connections count', { without: ['end-with-app'] }, 'connections'],
+      ['idle connections count in a gateway, because it has no application', { role: 'router' }, 'connections'],
     ] as const
   ).map(([what, settings, unit]): (typeof rows)[number] => [
     what,
