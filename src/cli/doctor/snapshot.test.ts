@@ -146,6 +146,12 @@ test('doctor finds moved pods that renew their certificates at a control plane t
   assert.deepEqual(await findings(objects, 'proxy-left-behind'), ['error proxy-left-behind web/Pod/alone']);
 });
 
+test('doctor accepts moved pods with a separate CA when their first control plane is gone', async () => {
+  const record = '{"revision":"b-2","from":{"separateCa":"cert-manager/csr"}}';
+  const annotations = { ...injected('a-1').annotations, 'fairway.dev/moved-proxy': record };
+  assert.deepEqual(await findings({ '/api/v1/pods': [named('alone', { annotations })] }, 'proxy-left-behind'), []);
+});
+
 test('doctor finds a workload with a pod that `fairway move` has not finished', async () => {
   const annotations = { ...injected('a-1').annotations, 'fairway.dev/moved-proxy': '{"revision":"b-2","call":"id"}' };
   const objects = { '/api/v1/pods': [named('alone', { ...injected('a-1'), annotations })] };

@@ -227,6 +227,14 @@ test('revision check: a pod that was moved from the revision without a name stil
   assert.match(stdout, /^shop\/Job\/moved +1 moved pod with certificates from it/m, stderr);
 });
 
+test('revision check: a moved pod with a separate CA does not use its first revision', async () => {
+  const moved = pod('shop/moved', 'Job/moved', '1-26-0') as { metadata: { annotations: Record<string, string> } };
+  moved.metadata.annotations['sidecar.istio.io/status'] = '{"revision":"1-25-2"}';
+  moved.metadata.annotations['fairway.dev/moved-proxy'] = '{"revision":"1-26-0","from":{"separateCa":"ca/csr"}}';
+  const { code, stdout } = await check('1-25-2', injectors[0] ?? {}, namespace('shop'), moved);
+  assert.equal(code, 0, stdout);
+});
+
 const unused = [injectors[0] ?? {}, namespace('shop'), pod('shop/a', 'Job/a', '1-26-0')];
 const hold = (revision: string, until: string): object => ({
   apiVersion: 'v1',

@@ -13,6 +13,7 @@ import {
   membershipOf,
   moverKey,
   nativeSidecarKey,
+  neededFirstRevision,
   notEnded,
   ownerOf,
   proxyRevision,
@@ -181,13 +182,13 @@ function lacksProxy({ metadata, owner }: OwnedPod): boolean {
   );
 }
 
-/** One for each workload and revision. A moved pod needs the control planes of two revisions. */
+/** One for each workload and revision. A moved pod can need the control planes of two revisions. */
 function proxiesOf(owned: readonly OwnedPod[]): readonly RunningProxies[] {
   const found = new Map<string, RunningProxies>();
   for (const pod of owned) {
     const proxy = proxyRevision(pod.metadata);
     if (proxy === undefined) continue;
-    const [revision, injected] = [revisionName(proxy), revisionName(injectedRevision(pod.metadata) ?? proxy)];
+    const [revision, injected] = [revisionName(proxy), revisionName(neededFirstRevision(pod.metadata) ?? proxy)];
     const workload = keyOf(pod);
     const native = pod.metadata.annotations?.[nativeSidecarKey];
     found.set(`${workload} ${revision}`, { workload, revision, ...(native && { isNative: native === 'true' }) });

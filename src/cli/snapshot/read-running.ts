@@ -12,6 +12,7 @@ import {
   type Labels,
   moverKey,
   namedServicesOf,
+  neededFirstRevision,
   proxyRevision,
   qualifiedKind,
   revisionKey,
@@ -44,7 +45,8 @@ interface PodProxy {
   readonly customInjection: Labels | undefined;
   readonly namedServices: readonly string[] | undefined;
   readonly proxy: string;
-  readonly injected: string;
+  /** The revision where it renews its certificates; with a separate CA, that of `proxy`. */
+  readonly renewsAt: string;
   readonly move: 'call' | 'moving' | 'bridged' | 'unfinished' | undefined;
 }
 
@@ -90,7 +92,7 @@ function proxyOf({ metadata }: Named): PodProxy | undefined {
     customInjection: customInjectionOfPod({ metadata }),
     namedServices: namedServicesOf((path) => valueAt(asObject({ metadata }), path)),
     proxy: validRevisionName(recorded),
-    injected: validRevisionName(injectedRevision(metadata) ?? recorded),
+    renewsAt: validRevisionName(neededFirstRevision(metadata) ?? recorded),
     move: moveOf(metadata),
   };
 }
@@ -131,10 +133,10 @@ export function countRunning(
   return found;
 }
 
-function addProxy(workload: Running, { proxy, injected, move, namedServices }: PodProxy): void {
+function addProxy(workload: Running, { proxy, renewsAt, move, namedServices }: PodProxy): void {
   increment(proxy, workload.counts);
   if (namedServices !== undefined) workload.namedServices = union(workload.namedServices, namedServices);
-  if (injected !== proxy) workload.renewing = increment(injected, workload.renewing);
+  if (renewsAt !== proxy) workload.renewing = increment(renewsAt, workload.renewing);
   if (move === 'call') workload.hasUnfinishedCall = true;
   if (move === 'bridged') workload.isBridged = true;
   if (move === 'call' || move === 'moving') workload.moving = increment(proxy, workload.moving);

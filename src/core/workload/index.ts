@@ -132,6 +132,7 @@ export {
   managedGatewayKey,
   movedProxyKey,
   moverKey,
+  neededFirstRevision,
   proxyRevision,
   revisionBeforeMove,
   revisionName,
@@ -154,7 +155,13 @@ export {
   startsRejecting,
   withoutMetricsPort,
 } from './rejected-annotations.ts';
-export { changedSettings, changedSettingsText, type RevisionSettings, settingsIn } from './revision-settings.ts';
+export {
+  changedSettings,
+  changedSettingsText,
+  defaultTrustDomain,
+  type RevisionSettings,
+  settingsIn,
+} from './revision-settings.ts';
 export { type ChangedPods, discoveryKind, type ProxyVersions, rootSuffix, type Selecting } from './selecting.ts';
 export {
   configuringTypes,

@@ -37,6 +37,18 @@ export function revisionBeforeMove({ annotations = {} }: PodMetadata): string | 
   return textAt(objectAt(record, 'previous'), 'revision') ?? textAt(objectAt(record, 'from'), 'revision') ?? '';
 }
 
+/**
+ * The injected revision, if the pod still needs its control plane. A moved pod renews its certificates there, unless it has a separate CA.
+ * Until its move has finished, its old proxy may run.
+ */
+export function neededFirstRevision(pod: PodMetadata): string | undefined {
+  const { annotations = {} } = pod;
+  const record = parseObject(annotations[movedProxyKey] ?? '') ?? {};
+  const hasFinished = textAt(record, 'call') === undefined && annotations[moverKey] === undefined;
+  const hasSeparateCa = textAt(objectAt(record, 'from'), 'separateCa') !== undefined;
+  return hasFinished && hasSeparateCa ? undefined : injectedRevision(pod);
+}
+
 /** ztunnel has no annotation in the default revision, nor have the gateways of an older istioctl. The label alone does not show a proxy: istiod has it too. */
 function unannotatedRevision(labels: Labels): string | undefined {
   const isGateway = labels['operator.istio.io/component']?.endsWith('gressGateways') === true;

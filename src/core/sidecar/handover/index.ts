@@ -11,6 +11,7 @@ export {
   readClientRequests,
   uncountedRequests,
 } from './buffers.ts';
+export { caServiceOf } from './ca-service.ts';
 export { deadlineRefusal } from './deadline.ts';
 export {
   asCreated,
@@ -129,7 +130,7 @@ export {
   type ServiceEntry,
   servicesOf,
 } from './restart.ts';
-export { caServiceOf, restartObstacle } from './restart-obstacle.ts';
+export { restartObstacle } from './restart-obstacle.ts';
 export { retireRequests } from './retire-requests.ts';
 export { stayingSettings } from './settings.ts';
 export { type Began, type Step, stepKey } from './step.ts';

@@ -1,6 +1,8 @@
 // The labels and annotations that a handover writes into its pod, and those that it restores after a failure.
+import { withoutUndefined } from '../../std/json.ts';
 import { injectedRevision, revisionKey } from '../../workload/index.ts';
 import { startKey, startValue } from './bridge.ts';
+import { separateCaOf } from './ca-service.ts';
 import { type Pod, proxyOf, proxyStatusOf } from './pod.ts';
 import { addressKey, type Destination, isDrained, isOriginal, type MoveRecord, recordKey, recordOf } from './record.ts';
 
@@ -43,8 +45,11 @@ function originOf(pod: Pod): MoveRecord['from'] {
   return {
     revision: injectedRevision(pod.metadata) ?? '',
     image: proxyOf(pod)?.image ?? '',
-    ...textIn(annotations, addressKey, 'address'),
-    ...textIn(labels, revisionKey, 'label'),
+    ...withoutUndefined({
+      address: annotations[addressKey],
+      label: labels[revisionKey],
+      separateCa: separateCaOf(pod),
+    }),
   };
 }
 
@@ -64,15 +69,6 @@ export function finishedMetadata(pod: Pod, destination: Destination): Metadata |
   if (!isBack && isSame && record.call === undefined) return undefined;
   const { labels, annotations } = movedMetadata(pod, destination);
   return { labels, annotations: { ...annotations, [startKey]: null, ...(isBack ? { [recordKey]: null } : {}) } };
-}
-
-function textIn<K extends string>(
-  map: Readonly<Record<string, string>>,
-  key: string,
-  as: K,
-): Partial<Record<K, string>> {
-  const value = map[key];
-  return value === undefined ? {} : ({ [as]: value } as Record<K, string>);
 }
 
 /** The values of everything that a handover changes, to restore them after a failure. No bridge may start then. */

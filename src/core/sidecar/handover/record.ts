@@ -17,6 +17,8 @@ export interface MoveRecord {
     readonly image: string;
     readonly address?: string;
     readonly label?: string;
+    /** The Service of the CA, if it belongs to no revision. Commands that read only the metadata of pods need it. */
+    readonly separateCa?: string;
   };
   /** What the pod's own proxy had when the unfinished move began. */
   readonly previous?: Destination;
@@ -37,24 +39,25 @@ interface Annotated {
 /** Undefined if the pod was never moved, or if the annotation is invalid: everyone who can change the pod can write it. */
 export function recordOf({ metadata }: Annotated): MoveRecord | undefined {
   const data = parseObject(metadata.annotations?.[recordKey] ?? '') ?? {};
-  const from = objectAt(data, 'from');
+  const from = originIn(objectAt(data, 'from'));
   const [revision, image] = [textAt(data, 'revision'), textAt(data, 'image')];
-  const [fromRevision, fromImage] = [textAt(from, 'revision'), textAt(from, 'image')];
-  if (revision === undefined || image === undefined || fromRevision === undefined || fromImage === undefined)
-    return undefined;
+  if (revision === undefined || image === undefined || from === undefined) return undefined;
   const { restartedMs } = data;
   return {
     revision,
     image,
-    from: {
-      revision: fromRevision,
-      image: fromImage,
-      ...withoutUndefined({ address: textAt(from, 'address'), label: textAt(from, 'label') }),
-    },
+    from,
     ...withoutUndefined({ call: textAt(data, 'call'), drained: textAt(data, 'drained'), previous: previousIn(data) }),
     ...(data['isRescue'] === true ? { isRescue: true } : {}),
     ...(typeof restartedMs === 'number' ? { restartedMs } : {}),
   };
+}
+
+function originIn(from: JsonObject): MoveRecord['from'] | undefined {
+  const keys = ['revision', 'image', 'address', 'label', 'separateCa'];
+  const [revision, image, address, label, separateCa] = keys.map((key) => textAt(from, key));
+  if (revision === undefined || image === undefined) return undefined;
+  return { revision, image, ...withoutUndefined({ address, label, separateCa }) };
 }
 
 function previousIn(record: JsonObject): Destination | undefined {

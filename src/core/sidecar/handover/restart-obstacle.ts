@@ -1,9 +1,8 @@
 // What in a pod prevents the restart of its own proxy, so that the bridge has to stay.
-import { parseGoBool } from '../../std/go-bool.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { isGateway, type Pod, proxyListOf, proxyName, proxyOf, proxyStatusOf } from './pod.ts';
 import { recordOf } from './record.ts';
-import { variableOf } from './variables.ts';
+import { isSwitchedOn } from './variables.ts';
 
 /** The kubelet waits longer before each restart that comes within this time after the one before. */
 const backOffMs = 10 * 60_000;
@@ -50,19 +49,6 @@ export function lastingObstacle(pod: Pod, image: string | undefined): string | u
   if (isSwitchedOn(pod, isGateway(pod) ? 'ISTIO_META_ENABLE_DNS_SERVER' : 'ISTIO_META_DNS_CAPTURE'))
     return 'the proxy answers the DNS queries of the application, which would fail during its restart';
   return undefined;
-}
-
-/** The Service of the CA that the pod's proxies use; undefined if the CA is not a Service of this cluster, or that is not certain. */
-export function caServiceOf(pod: Pod): { readonly namespace: string; readonly name: string } | undefined {
-  const address = variableOf(proxyOf(pod), 'CA_ADDR') ?? '';
-  const [, name, namespace] = /^([-a-z0-9]+)\.([-a-z0-9]+)\.svc(?:\.cluster\.local)?:\d+$/.exec(address) ?? [];
-  const isUnused = isSwitchedOn(pod, 'FILE_MOUNTED_CERTS');
-  const isAliased = pod.spec.hostAliases?.some(({ hostnames }) => hostnames?.includes(address.split(':')[0] ?? ''));
-  return name === undefined || namespace === undefined || isUnused || isAliased ? undefined : { namespace, name };
-}
-
-function isSwitchedOn(pod: Pod, variable: string): boolean {
-  return parseGoBool(variableOf(proxyOf(pod), variable) ?? '') === true;
 }
 
 /** How long a proxy usually does not answer probes during its restart. */

@@ -1,7 +1,8 @@
 // The environment of a proxy's container.
 import { readYaml, YamlError } from '../../formats/yaml/index.ts';
+import { parseGoBool } from '../../std/go-bool.ts';
 import { asObject, type JsonObject } from '../../std/json.ts';
-import type { Container } from './pod.ts';
+import { type Container, type Pod, proxyOf } from './pod.ts';
 
 export function variableOf(container: Container | undefined, name: string): string | undefined {
   return container?.env?.find((each) => each.name === name)?.value;
@@ -15,4 +16,9 @@ export function configOf(proxy: Container | undefined): JsonObject {
     if (error instanceof YamlError) return {};
     throw error;
   }
+}
+
+/** Whether a boolean variable of the pod's own proxy is true. */
+export function isSwitchedOn(pod: Pod, variable: string): boolean {
+  return parseGoBool(variableOf(proxyOf(pod), variable) ?? '') === true;
 }

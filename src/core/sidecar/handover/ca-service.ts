@@ -1,0 +1,25 @@
+// The CA of a pod's proxies. It is the one that was injected, also after a move.
+import { textAt } from '../../std/json.ts';
+import { type Pod, proxyOf } from './pod.ts';
+import { addressKey } from './record.ts';
+import { configOf, isSwitchedOn, variableOf } from './variables.ts';
+
+/** The Service of the CA that the pod's proxies use; undefined if the CA is not a Service of this cluster, or that is not certain. */
+export function caServiceOf(pod: Pod): { readonly namespace: string; readonly name: string } | undefined {
+  const address = variableOf(proxyOf(pod), 'CA_ADDR') ?? '';
+  const [, name, namespace] = /^([-a-z0-9]+)\.([-a-z0-9]+)\.svc(?:\.cluster\.local)?:\d+$/.exec(address) ?? [];
+  const isUnused = isSwitchedOn(pod, 'FILE_MOUNTED_CERTS');
+  const isAliased = pod.spec.hostAliases?.some(({ hostnames }) => hostnames?.includes(address.split(':')[0] ?? ''));
+  return name === undefined || namespace === undefined || isUnused || isAliased ? undefined : { namespace, name };
+}
+
+/**
+ * The CA's Service as namespace/name, if it belongs to no revision. Istio's charts begin the names of a revision's Services with `istiod`.
+ * @param pod has not moved yet, so it has the address of its first control plane
+ */
+export function separateCaOf(pod: Pod): string | undefined {
+  const ca = caServiceOf(pod);
+  if (ca === undefined || ca.name.startsWith('istiod')) return undefined;
+  const controlPlanes = [textAt(configOf(proxyOf(pod)), 'discoveryAddress'), pod.metadata.annotations?.[addressKey]];
+  return controlPlanes.some((each) => each?.split(/[.:]/, 1)[0] === ca.name) ? undefined : `${ca.namespace}/${ca.name}`;
+}
