@@ -55,6 +55,8 @@ test('a stuck roll-out of its DaemonSet keeps a pod from moving, and on the way 
   assert.equal((await new RestartGate(cluster, 'shop', () => 0).enter(old)).kind, 'never');
   const { hint = '' } = await withRollOutHint(cluster, 'shop', old, { because: '', hint: 'restart the pod' });
   assert.match(hint, /do not delete the pod.*Then restart the pod$/);
+  const failing = { ...cluster, send: async () => ({ status: 503, body: {} }) };
+  assert.deepEqual(await withRollOutHint(failing, 'shop', old, { because: 'x' }), { because: 'x' });
   const warnings = await readWarnings(
     cluster,
     higher,

@@ -5,7 +5,7 @@ import { distrustProblem, proxyRevision, revisionName } from '../../core/workloa
 
 export interface MeshSource {
   /** The ConfigMaps of the control planes. */
-  readonly readMeshes?: () => Promise<readonly JsonObject[]>;
+  readonly readMeshes: () => Promise<readonly JsonObject[]>;
 }
 
 type Request = { readonly to: string } & Readonly<
@@ -16,7 +16,7 @@ type Request = { readonly to: string } & Readonly<
 export async function readTrustRefusal(source: MeshSource, pod: Pod, request: Request): Promise<Refusal | undefined> {
   if (request.isUrgent || request.isBackward || request.hasBegun) return undefined;
   const change = { from: revisionName(proxyRevision(pod.metadata) ?? ''), to: request.to };
-  const problem = distrustProblem((await source.readMeshes?.()) ?? [], change);
+  const problem = distrustProblem(await source.readMeshes(), change);
   const back = request.isForward ? '' : '. If this move undoes an upgrade, use `fairway hold`';
   return problem && { because: problem.message, hint: `${problem.hint}${back}` };
 }

@@ -32,7 +32,12 @@ for (const [what, app, target, expected] of [
     const own = what.includes('without the tag')
       ? { ...machine, tags: { ...tags, [tagKeys.revision]: '' }, report: { serving: '1-2', isIdle: true } }
       : machine;
-    const machines = withLost([own], [entry], rules, await readConfigurations([own], rules, { readConfiguration }));
+    const machines = withLost(
+      [own],
+      [entry],
+      rules,
+      await readConfigurations([own], rules, { readConfiguration, readMeshes: async () => [] }),
+    );
     const { changes, problems } = decideUpdates(machines, { ...rules, isPaused: what.includes('pause') }, 0);
     const begun = changes.flatMap(({ kind }) => (kind === 'begin' ? kind : []));
     assert.equal([...begun, ...problems.map(({ path }) => path)].join(' '), expected);
@@ -46,7 +51,10 @@ for (const [name, paths] of [
     const metadata = { namespace: 'shop', name, labels: { 'istio.io/rev': '1-2' } };
     const group = selectingOf({ apiVersion: 'networking.istio.io/v1', kind: 'WorkloadGroup', metadata });
     const rules = { targetOf: () => '1-3', slotOf: () => 0, mover: defaultMover };
-    const read = await readConfigurations([machine], rules, { readConfiguration: async () => group });
+    const read = await readConfigurations([machine], rules, {
+      readConfiguration: async () => group,
+      readMeshes: async () => [],
+    });
     const [found] = withLost([machine], [entry], rules, read);
     assert.deepEqual(
       found?.lost?.map(({ path }) => path),

@@ -57,7 +57,7 @@ export async function readConfigurations(
 
 async function readFor(namespace: string, sources: ConfigurationSources): Promise<Configuration> {
   const objects = (await sources.readConfiguration(namespace)).filter(isConfiguration);
-  const meshes = (await sources.readMeshes?.()) ?? [];
+  const meshes = await sources.readMeshes();
   const known = new Map<string, Problem | undefined>();
   const distrust = ({ from, target }: Route): Problem | undefined => {
     if (!known.has(from)) known.set(from, distrustProblem(meshes, { from, to: target }));

@@ -83,6 +83,7 @@ class Simulation {
         list: () => call(() => this.vms.map((vm) => ({ ...vm }))),
         setTags: (id, tags, signal) => call(() => this.#setTags(find(id), tags, signal)),
       },
+      readMeshes: async () => [],
       readConfiguration: async () => [],
       readEntries: () => call(() => this.vms.filter(({ isHealthy }) => isHealthy).map(entryOf)),
       // An idle mxagent may not have read its new tag yet.

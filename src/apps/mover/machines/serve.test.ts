@@ -18,6 +18,7 @@ async function metricsAfter(list: Cloud['list']): Promise<string> {
   const sources = {
     cloud: { list, setTags: nothing },
     readEntries: none,
+    readMeshes: async () => [],
     readConfiguration: none,
     readReport: nothing,
   };

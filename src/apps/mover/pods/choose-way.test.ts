@@ -97,6 +97,7 @@ function replaceable(created: object, tag?: string, selecting: ReturnType<typeof
     podHttp: () => assert.fail(),
     isServed: () => true,
     nowMs: () => 6000,
+    readMeshes: async () => [],
     readSelecting: async () => selecting,
     readMetrics: () => assert.fail('this way has no right to read metrics'),
   };
@@ -199,6 +200,7 @@ async function chooseInPlace(
     podHttp: () => assert.fail(),
     isServed: () => true,
     nowMs: () => 6000,
+    readMeshes: async () => [],
     readSelecting: async () => [],
     readMetrics: async () => new Map(),
   };
@@ -253,6 +255,7 @@ for (const [what, request, isReady, expected] of [
       podHttp: () => assert.fail(),
       isServed: () => true,
       nowMs: () => 6000,
+      readMeshes: async () => [],
       readSelecting: async () => [],
       readMetrics: async () => new Map(),
     };

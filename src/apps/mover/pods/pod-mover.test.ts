@@ -27,6 +27,7 @@ async function stoppedUpgrade(reason: Move['reason'] = 'upgrade', faults: Faults
     ...context,
     cluster: { ...context.cluster, send },
     isServed: () => true,
+    readMeshes: async () => [],
     readSelecting: async () => [],
     readMetrics: async () => new Map(),
   });

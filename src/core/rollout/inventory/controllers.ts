@@ -1,5 +1,5 @@
 // `kubectl get all` also prints the pods, ReplicaSets and Jobs of other workloads. They are counted as the object that controls them.
-import { proxyRevision, revisionKey, validRevisionName } from '../../workload/index.ts';
+import { nameWithoutHash, proxyRevision, revisionKey, validRevisionName } from '../../workload/index.ts';
 import { type Workload, workloadKey } from '../../workload/manifests/index.ts';
 import { compareRevisions } from '../spec/index.ts';
 
@@ -53,8 +53,7 @@ function controllerOf({
   labels,
 }: Workload): Pick<Workload, 'namespace' | 'kind' | 'name'> | undefined {
   if (controller === undefined || !controlledKinds.includes(kind)) return undefined;
-  const suffix = `-${labels['pod-template-hash']}`;
-  return kind === 'Pod' && controller.kind === 'ReplicaSet' && controller.name.endsWith(suffix)
-    ? { namespace, kind: 'Deployment', name: controller.name.slice(0, -suffix.length) }
-    : { namespace, ...controller };
+  const isOfDeployment = kind === 'Pod' && controller.kind === 'ReplicaSet' && 'pod-template-hash' in labels;
+  const name = isOfDeployment ? nameWithoutHash(controller.name, labels) : undefined;
+  return name === undefined ? { namespace, ...controller } : { namespace, kind: 'Deployment', name };
 }

@@ -59,7 +59,7 @@ export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[])
   return first && { because: `${first.metadata.name} was created with ${revision} and is not ready`, hint };
 }
 
-/** The pods of a stuck roll-out have another ReplicaSet. */
+/** The pods of a stuck roll-out have another ReplicaSet. A Deployment and an Argo Rollout of one name count as one, because they usually share a template. */
 function workloadOf(pod: Pod): string | undefined {
   const { kind, name = '' } = ownerOf(pod) ?? {};
   const above = kind === 'ReplicaSet' ? nameWithoutHash(name, pod.metadata.labels) : undefined;

@@ -1,6 +1,7 @@
 // Fairway's injection template and its values, for revisions without their own. Hooks, the drain deadline and the order
 // of containers are not part of the template: lifecycle.ts and order.ts set them.
 import { defaultProxyResources } from '../../std/proxy-resources.ts';
+import { defaultTrustDomain } from '../../workload/index.ts';
 
 /** The injector's configuration with the template `sidecar`. */
 export const defaultConfigText = (): string => `policy: enabled
@@ -68,7 +69,7 @@ const sidecar = `{{- $notes := .ObjectMeta.Annotations }}
 {{- $excluded := excludeInboundPort $statusPort (annotation .ObjectMeta "traffic.sidecar.istio.io/excludeInboundPorts" $proxy.excludeInboundPorts) }}
 {{- $image := annotation .ObjectMeta "sidecar.istio.io/proxyImage" $proxy.image }}
 {{- $agentLog := annotation .ObjectMeta "sidecar.istio.io/agentLogLevel" .Values.global.logging.level }}
-{{- $trust := valueOrDefault .MeshConfig.TrustDomain "cluster.local" }}
+{{- $trust := valueOrDefault .MeshConfig.TrustDomain "${defaultTrustDomain}" }}
 {{- $apps := list }}
 {{- range .Spec.Containers }}{{ if ne .Name "istio-proxy" }}{{ $apps = append $apps .Name }}{{ end }}{{ end }}
 {{- define "proxy.resources" }}

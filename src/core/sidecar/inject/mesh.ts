@@ -2,7 +2,7 @@
 // is JSON without fields that have their zero value.
 import { readFirstValue, YamlError } from '../../formats/yaml/index.ts';
 import { clone, isObject, type JsonObject, type JsonValue, objectAt } from '../../std/json.ts';
-import { controlPlaneNamespace } from '../../workload/index.ts';
+import { controlPlaneNamespace, defaultTrustDomain } from '../../workload/index.ts';
 import { applyMessage, mergeProxyConfig, meshType, proxyDefaults, type ReportInvalid } from '../mesh/index.ts';
 import { InjectError } from './error.ts';
 import { meshProblem } from './mesh-problem.ts';
@@ -21,7 +21,7 @@ const meshDefaults: JsonObject = {
   outboundTrafficPolicy: { mode: 'ALLOW_ANY' },
   inboundTrafficPolicy: {},
   enableAutoMtls: true,
-  trustDomain: 'cluster.local',
+  trustDomain: defaultTrustDomain,
   defaultServiceExportTo: ['*'],
   defaultVirtualServiceExportTo: ['*'],
   defaultDestinationRuleExportTo: ['*'],
