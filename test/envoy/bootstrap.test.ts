@@ -7,7 +7,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, test } from 'node:test';
+import { after, type TestContext, test } from 'node:test';
 import * as fc from 'fast-check';
 import { runProxy } from '../../src/apps/agent/agent.ts';
 import { fakeHost } from '../../src/apps/agent/testing/fake-host.ts';
@@ -122,26 +122,39 @@ for (const version of envoyVersions)
   );
 
 starts('an idle connection does not delay the exit after the application has ended', timeLimit, async (t) => {
+  assert.equal(await endOfDrain(t, 'GET / HTTP/1.1\r\nHost: a\r\n\r\n', '60s'), 'nothing-active');
+});
+
+starts('an HTTP/2 connection delays that exit, because its client may still read a stream', timeLimit, async (t) => {
+  const settings = '\0\0\0\x04\0\0\0\0\0';
+  // The flags end the headers and the stream. HPACK: GET, http, / and the authority `a`.
+  const headers = '\0\0\x06\x01\x05\0\0\0\x01\x82\x86\x84\x01\x01a';
+  assert.equal(await endOfDrain(t, `PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n${settings}${headers}`, '3s'), 'deadline');
+});
+
+/** Why the agent stops Envoy after /drain and SIGTERM, while a client keeps the connection of this request. */
+async function endOfDrain(t: TestContext, request: string, deadline: string): Promise<unknown> {
   const mesh = await newMesh();
   const plane = await startPlane(t, mesh);
   // The agent shares the machine's network here, and would wait for the send queues of other programs.
   const env = { EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true', MINIMUM_DRAIN_DURATION: '0s', FAIRWAY_WITHOUT: 'send-queues' };
-  const scene = await startXdsScene(t, { mesh, port: plane.port, env, config: { customConfigFile: '' } });
+  const options = { mesh, port: plane.port, config: { customConfigFile: '' } };
+  const scene = await startXdsScene(t, { ...options, env: { ...env, FAIRWAY_DRAIN_DEADLINE: deadline } });
   const { ports, agent } = scene;
   await startApp(t, ports.app);
   plane.set(...inbound(ports));
   await waitUntilReady(scene);
   const idle = connect(ports.inbound, '127.0.0.1').on('error', () => undefined);
   t.after(() => idle.destroy());
-  idle.write('GET / HTTP/1.1\r\nHost: a\r\n\r\n');
+  idle.write(request, 'latin1');
   await once(idle, 'data');
   // Without this counter, active requests would be cut too.
   assert.match(await textAt(ports.admin, '/stats?usedonly'), /^http\.in.*\.downstream_rq_active: /m);
   await fetch(`http://127.0.0.1:${ports.status}/drain`, { method: 'POST' });
   agent.process.kill('SIGTERM');
   await agent.ended;
-  assert.equal(agent.log().at(-1)?.['because'], 'nothing-active');
-});
+  return agent.log().findLast((line) => 'because' in line)?.['because'];
+}
 
 /** The different answers to 50 requests at once. */
 async function answersTo(port: number): Promise<string> {

@@ -98,7 +98,10 @@ test('exit on zero reads the counters and waits for the application', async () =
 });
 
 for (const [args, filter] of [
-  [[], '(downstream_(cx|rq)_active|downstream_cx_tx_bytes_buffered|^http2.pending_send_bytes)'],
+  [
+    [],
+    '(downstream_cx_(http1_)?active|downstream_rq_active|downstream_cx_tx_bytes_buffered|^http2.pending_send_bytes)',
+  ],
   [['--without', 'exit-on-zero'], 'downstream_cx_active'],
   [['--compat', 'istio'], 'downstream_cx_active'],
 ] as const)

@@ -130,6 +130,7 @@ test('the counters of the drain exist if it needs them, and empty patterns are l
   assert.doesNotMatch(patterns('off'), /_active/);
   assert.match(patterns('connections'), /downstream_cx_active/);
   assert.match(patterns('requests'), /downstream_cx_active.*downstream_rq_active/);
+  assert.doesNotMatch(patterns('requests'), /"suffix":"[^"]*buffered/, 'each TCP destination would have that series');
   assert.match(patterns('off'), /"http.10.0.0.7_".*"x".*"cluster_manager"/);
   assert.doesNotMatch(patterns('off'), /""/);
 });

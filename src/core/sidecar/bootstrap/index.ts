@@ -16,5 +16,5 @@ export {
   gcpPlatform,
   gcpZoneIn,
 } from './platform.ts';
-export { countsClientRequests } from './stats.ts';
+export { countsClientRequests, requestMatcher } from './stats.ts';
 export { renderBootstrap } from './template.ts';

@@ -36,15 +36,15 @@ const neededPrefixes = ['cluster_manager', 'listener_manager', 'server', 'cluste
 const neededSuffixes = ['rbac.allowed', 'rbac.denied', 'shadow_allowed', 'shadow_denied'];
 /** Metrics of routes that have a stat_prefix. */
 const neededRegexps = ['vhost\\..*\\.route\\..*'];
+/** Shows each request until Envoy has sent its response. As suffixes, the buffers would add a series for each TCP and HTTP/2 destination. */
+export const requestMatcher = {
+  inclusionSuffixes: ['downstream_rq_active'],
+  inclusionRegexps: ['http.*downstream_cx_tx_bytes_buffered', 'http2.pending_send_bytes'],
+} as const;
 const drainSuffixes = {
   off: [],
   connections: ['downstream_cx_active'],
-  requests: [
-    'downstream_cx_active',
-    'downstream_rq_active',
-    'downstream_cx_tx_bytes_buffered',
-    'http2.pending_send_bytes',
-  ],
+  requests: ['downstream_cx_active', 'downstream_cx_http1_active', ...requestMatcher.inclusionSuffixes],
 } as const;
 const defaultFlushMs = 5000;
 
@@ -63,13 +63,14 @@ export function statsParameters(sources: StatsSources): {
   const included = (what: string, field: string, needed: readonly string[]): string[] =>
     inclusions(sources, { annotation: annotations[`sidecar.istio.io/${what}`], list: matcher[field], needed });
   const suffixes = [...neededSuffixes, ...drainSuffixes[exitOnZero]];
+  const regexps = [...neededRegexps, ...(exitOnZero === 'requests' ? requestMatcher.inclusionRegexps : [])];
   const times = intervals(annotations);
   const buckets = histogramBuckets(annotations['sidecar.istio.io/statsHistogramBuckets']);
   return {
     stats: {
       prefixes: included('statsInclusionPrefixes', 'inclusionPrefixes', neededPrefixes),
       suffixes: included('statsInclusionSuffixes', 'inclusionSuffixes', suffixes),
-      regexps: included('statsInclusionRegexps', 'inclusionRegexps', neededRegexps),
+      regexps: included('statsInclusionRegexps', 'inclusionRegexps', regexps),
       extraTags: extraTags(config, annotations['sidecar.istio.io/extraStatTags'] ?? ''),
       buckets: buckets.value,
       ...times.value,
@@ -78,13 +79,21 @@ export function statsParameters(sources: StatsSources): {
   };
 }
 
-/** Whether Envoy counts the requests of its clients. The owner of a pod can write the regular expressions, so they are only read, not run. */
+/** The statistics of `requestMatcher`: the beginning and the end of each name, and what an expression for it contains. */
+const requestStatistics = [
+  ['http.', '.downstream_rq_active', /downstream(_rq)?_?\.\*|downstream_rq_active/],
+  ['http.', '.downstream_cx_tx_bytes_buffered', /downstream(_cx)?_?\.\*|bytes_buffered/],
+  ['http2.pending_send_bytes', 'http2.pending_send_bytes', /http2\W*\.\*|pending_send_bytes/],
+] as const;
+
+/** Whether Envoy has the statistics of `requestMatcher`. The owner of a pod can write the regular expressions, so they are only read, not run. */
 export function countsClientRequests(sources: Omit<StatsSources, 'addresses'>): boolean {
   const { prefixes, suffixes, regexps } = statsParameters({ ...sources, addresses: [] }).stats;
-  return (
-    prefixes.some((each) => 'http.'.startsWith(each)) ||
-    suffixes.some((each) => '.downstream_rq_active'.endsWith(each)) ||
-    regexps.some((each) => /^\.\*$|downstream(_rq)?_?\.\*|downstream_rq_active/.test(each))
+  return requestStatistics.every(
+    ([beginning, end, expression]) =>
+      prefixes.some((each) => beginning.startsWith(each)) ||
+      suffixes.some((each) => end.endsWith(each)) ||
+      regexps.some((each) => each === '.*' || expression.test(each)),
   );
 }
 

@@ -48,4 +48,12 @@ export {
 export { parseScrapeTargets, type ScrapeTarget } from './scrape-targets.ts';
 export { runningProxyConfig } from './server-info.ts';
 export { connectionTables, countOutbound, needsSendQueues, readAllSendQueues, readSendQueues } from './sockets.ts';
-export { countActive, countQuery, type OwnListeners, parseStats, type Reading, trafficPorts } from './stats.ts';
+export {
+  countActive,
+  countQuery,
+  type OwnListeners,
+  parseStats,
+  type Reading,
+  requestCounters,
+  trafficPorts,
+} from './stats.ts';

@@ -20,7 +20,7 @@ export const improvementDocs = {
   'finish-after-drain':
     'with exit on zero, SIGTERM after `/drain` still waits until no connection or request is active',
   'end-with-app':
-    'with exit on zero, idle inbound HTTP connections do not delay the exit once the application has ended. A client without a sidecar would get 503 on them. With `send-queues`, a connection is idle only after its last byte has arrived, also with TPROXY. To recognize idle connections, Envoy also emits the counters of `--exit-on-zero requests`',
+    'with exit on zero, idle inbound HTTP/1.1 connections do not delay the exit once the application has ended. A client without a sidecar would get 503 on them. With `send-queues`, a connection is idle only after its last byte has arrived, also with TPROXY. To recognize idle connections, Envoy also emits the counters of `--exit-on-zero requests`',
   hasten: 'a second SIGTERM ends the drain, a third kills Envoy',
   'soft-stop':
     'the agent stops Envoy with SIGTERM, so that Envoy writes its access logs, and sends SIGKILL one second later',
@@ -39,7 +39,7 @@ export const improvements = Object.keys(improvementDocs) as readonly Improvement
 /** What "exit on zero" counts. */
 export type CountUnit = 'connections' | 'requests';
 
-/** `inbound-requests`: as `requests`, but each outbound connection counts too, because it shows that a process of the pod still runs. */
+/** `inbound-requests`: as `requests`, but only inbound HTTP/1.1 connections can be idle. An outbound one shows that a process of the pod still runs. */
 export type PollUnit = CountUnit | 'inbound-requests';
 
 export interface ProxyPolicy {

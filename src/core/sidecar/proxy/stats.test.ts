@@ -101,7 +101,7 @@ test('the queries select used counters by the end of their names', () => {
   assert.equal(countQuery('connections'), '/stats?usedonly&filter=downstream_cx_active%24');
   assert.equal(
     decodeURIComponent(countQuery('requests')),
-    '/stats?usedonly&filter=(downstream_(cx|rq)_active|downstream_cx_tx_bytes_buffered|^http2.pending_send_bytes)$',
+    '/stats?usedonly&filter=(downstream_cx_(http1_)?active|downstream_rq_active|downstream_cx_tx_bytes_buffered|^http2.pending_send_bytes)$',
   );
 });
 
@@ -129,13 +129,14 @@ test('HTTP connections count as active if Envoy does not count their requests', 
   });
 });
 
-for (const [prefix, count] of [
-  ['inbound_0.0.0.0_80;', 0],
-  ['InboundPassthroughCluster;', 0],
-  ['outbound_0.0.0.0_80;', 1],
+for (const [prefix, protocol, count] of [
+  ['inbound_0.0.0.0_80;', 'http1', 0],
+  ['InboundPassthroughCluster;', 'http1', 0],
+  ['inbound_0.0.0.0_80;', 'http2', 1],
+  ['outbound_0.0.0.0_80;', 'http1', 1],
 ] as const)
-  test(`after the end of the application, an idle connection of ${prefix} counts as ${count}`, () => {
-    const body = `listener.0.0.0.0_1.downstream_cx_active: 1\nhttp.${prefix}.downstream_cx_active: 1\nhttp.${prefix}.downstream_rq_active: 0`;
+  test(`after the end of the application, an idle ${protocol} connection of ${prefix} counts as ${count}`, () => {
+    const body = `listener.0.0.0.0_1.downstream_cx_active: 1\nhttp.${prefix}.downstream_cx_active: 1\nhttp.${prefix}.downstream_cx_${protocol}_active: 1\nhttp.${prefix}.downstream_rq_active: 0`;
     assert.deepEqual(countActive(body, 'inbound-requests', { ports: [], by: 'address' }), {
       kind: 'active',
       count,

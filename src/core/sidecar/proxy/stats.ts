@@ -40,13 +40,19 @@ export function parseStats(body: string): Stats {
 /** A request ends when its response is in Envoy's buffers: that of the connection, or with HTTP/2 that of its stream. */
 const [bufferedBytes, pendingBytes] = ['downstream_cx_tx_bytes_buffered', 'http2.pending_send_bytes'];
 
+/** A regular expression for the counters that show a request until Envoy has sent its response. */
+export const requestCounters = `downstream_rq_active|${bufferedBytes}|^${pendingBytes}`;
+
 /** A tunnel of HBONE is a request for Envoy, but it carries a connection. */
 const tunnelsName = 'http.connect_terminate.downstream_rq_active';
+
+/** A client of HTTP/2 can lose what it has not read yet when its connection closes, so that connection never counts as idle. */
+const inboundHttp1 = /^http\.inbound.*\.downstream_cx_http1_active$/i;
 
 /** The path on Envoy's admin port whose answer `countActive` reads. */
 export function countQuery(unit: PollUnit): string {
   const counters =
-    unit === 'connections' ? 'downstream_cx_active' : `(downstream_(cx|rq)_active|${bufferedBytes}|^${pendingBytes})`;
+    unit === 'connections' ? 'downstream_cx_active' : `(downstream_cx_(http1_)?active|${requestCounters})`;
   return `/stats?usedonly&filter=${encodeURIComponent(`${counters}$`)}`;
 }
 
@@ -63,11 +69,12 @@ export function countActive(body: string, unit: PollUnit, own: OwnListeners, emi
   const tunnels = values.get(tunnelsName) ?? 0;
   const requests = sum(values, (name) => isTrafficHttp(name, 'downstream_rq_active')) - tunnels;
   // A custom bootstrap may emit only the connections. With any bootstrap, a counter is missing until its first use.
-  const hasRequests = (name: string): boolean => values.has(name.replace(/cx_active$/, 'rq_active'));
+  const hasRequests = (name: string): boolean => values.has(name.replace(/cx_(http1_)?active$/, 'rq_active'));
   const mayIdle = (name: string): boolean =>
-    unit === 'requests' ? emitsAllCounters || hasRequests(name) : /^http\.inbound/i.test(name) && hasRequests(name);
-  const others =
-    connections + tunnels - sum(values, (name) => isTrafficHttp(name, 'downstream_cx_active') && mayIdle(name));
+    unit === 'requests'
+      ? isTrafficHttp(name, 'downstream_cx_active') && (emitsAllCounters || hasRequests(name))
+      : inboundHttp1.test(name) && hasRequests(name);
+  const others = connections + tunnels - sum(values, mayIdle);
   const unsent = sum(values, (name) => name === pendingBytes || isTrafficHttp(name, bufferedBytes));
   return { kind: 'active', count: Math.max(requests, Math.min(1, unsent)) + Math.max(0, others), skipped };
 }
