@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectingOf } from '../../core/admission/injectors/index.ts';
 import { type Hold } from '../../core/rollout/hold/index.ts';
+import { requestMatcher } from '../../core/sidecar/bootstrap/index.ts';
 import { bridgeFor, movedMetadata, type Pod, proxyOf } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { TransientError } from '../../core/std/errors.ts';
@@ -17,7 +18,7 @@ const annotated = (more: Readonly<Record<string, string>>): Pod => ({
   ...plain,
   metadata: { ...plain.metadata, annotations: { ...plain.metadata.annotations, ...more } },
 });
-const old = annotated({ [suffixesKey]: 'downstream_rq_active' });
+const old = annotated({ [suffixesKey]: 'downstream_rq_active,bytes_buffered,pending_send_bytes' });
 const destination = { revision: 'b-2', image: 'proxyv2:b-2', address: 'istiod-b-2:15012' };
 const { labels, annotations } = movedMetadata(old, destination);
 const moved = injectedPod('a-1', {
@@ -285,9 +286,11 @@ const statistics: readonly (readonly [what: string, pod: Pod, isWarned: boolean]
   ['another suffix', annotated({ [suffixesKey]: 'upstream_rq_active' }), true],
   ['the prefix of outbound requests only', matching('{inclusionPrefixes: [http.outbound]}'), true],
   ['an expression for retries', matching('{inclusionRegexps: [.*upstream_rq_retry.*]}'), true],
-  ['the suffix in its ProxyConfig', matching('{inclusionSuffixes: [downstream_rq_active]}'), false],
+  ['requests, but no buffers', matching('{inclusionSuffixes: [downstream_rq_active]}'), true],
+  ['no buffers of HTTP/2', matching('{inclusionRegexps: [.*downstream_.*]}'), true],
+  ['the matcher of the hint', matching(JSON.stringify(requestMatcher).replaceAll('"', "'")), false],
   ['the prefix of all HTTP statistics', matching('{inclusionPrefixes: [http]}'), false],
-  ['an expression for requests', matching('{inclusionRegexps: [.*downstream_rq.*]}'), false],
+  ['wider expressions', matching('{inclusionRegexps: [.*downstream_.*, http2.*]}'), false],
   [
     'an agent that counts requests',
     edited('"env":[', '"env":[{"name":"FAIRWAY_EXIT_ON_ZERO","value":"requests"},'),

@@ -31,6 +31,11 @@ const host = (active: number, total: number) =>
 const connected = 'server.total_connections: 1\n';
 const counted = (name: string, active: number) => `${connected}http.${name}.downstream_rq_active: ${active}\n`;
 
+function filtered(stats: string, path: string): string {
+  const filter = new RegExp(new URLSearchParams(path.split('?')[1]).get('filter') ?? '');
+  return stats.replace(/^(.*): .*\n/gm, (line, name: string) => (filter.test(name) ? line : ''));
+}
+
 for (const [what, lists, stats, expected] of [
   ['a long request to a removed endpoint', [host(1, 5), host(1, 5), '', host(0, 0)], connected, 1],
   ['a long request to an endpoint that counts from zero', [host(1, 5), host(1, 5), host(0, 1)], connected, 1],
@@ -39,12 +44,19 @@ for (const [what, lists, stats, expected] of [
   ['such a request, without connections', [host(1, 5), host(1, 5), ''], 'server.total_connections: 0\n', 0],
   ['such a request, whose end the proxy has counted', [host(1, 5), host(1, 5), ''], counted('outbound_80', 0), 0],
   ['a request that only its client shows', [''], counted('outbound_80', 1), 1],
+  [
+    'a response in the buffer of a connection',
+    [''],
+    `${counted('in', 0)}http.in.downstream_cx_tx_bytes_buffered: 9\n`,
+    1,
+  ],
+  ['a response in the buffer of a stream', [''], `${counted('in', 0)}http2.pending_send_bytes: 9\n`, 1],
   ['a tunnel of HBONE', [''], counted('connect_terminate', 1), 0],
 ] as const)
   test(`${what} counts as ${expected}`, async () => {
     let list = '';
     const watch = new TrafficWatch(
-      (_, path) => Promise.resolve(path.startsWith('/clusters') ? list : stats),
+      (_, path) => Promise.resolve(path.startsWith('/clusters') ? list : filtered(stats, path)),
       () => 0,
     );
     let last: number | undefined;

@@ -3,14 +3,14 @@
 // Istio's default statistics do not count such responses. Envoy's number of connections includes idle ones, which a drain does not close.
 // But Envoy's memory shrinks while it sends, grows while a filter collects an upload, and stays the same while its connections are idle.
 import type { Problem } from '../../std/errors.ts';
-import { countsClientRequests } from '../bootstrap/index.ts';
-import { countActive, parseStats } from '../proxy/index.ts';
+import { countsClientRequests, requestMatcher } from '../bootstrap/index.ts';
+import { countActive, parseStats, requestCounters } from '../proxy/index.ts';
 import { type Pod, proxyOf } from './pod.ts';
 import { usualPolicy } from './policy.ts';
 import { configOf, variableOf } from './variables.ts';
 
 export const buffersQuery = `/stats?usedonly&filter=${encodeURIComponent(
-  '^server.(uptime|memory_allocated|total_connections)$|downstream_rq_active$',
+  `^server.(uptime|memory_allocated|total_connections)$|(${requestCounters})$`,
 )}`;
 
 export interface Buffers {
@@ -66,7 +66,7 @@ function compareMemory(before: Buffers, bytes: number, requests: number): { byte
 }
 
 /**
- * The clients' requests that have not ended, from the answer to `buffersQuery`. Tunnels of HBONE do not count, because they can be idle.
+ * The clients' requests whose responses Envoy has not sent completely, from the answer to `buffersQuery`. Tunnels of HBONE do not count, because they can be idle.
  * @param unlisted the result for a proxy that has connections, but does not count these requests
  */
 export function readClientRequests(text: string, unlisted = 0): number {
@@ -78,7 +78,7 @@ export function readClientRequests(text: string, unlisted = 0): number {
   return reading.kind === 'active' ? reading.count : 0;
 }
 
-/** A warning if `readClientRequests` will see nothing in this pod. */
+/** A warning if `readClientRequests` can miss a request or a response in this pod. */
 export function uncountedRequests(pod: Pod, namespace: string): readonly Problem[] {
   const proxy = proxyOf(pod);
   const exitOnZero = variableOf(proxy, 'FAIRWAY_EXIT_ON_ZERO') === 'requests' ? 'requests' : 'off';
@@ -91,7 +91,7 @@ export function uncountedRequests(pod: Pod, namespace: string): readonly Problem
       path: namespace,
       message:
         "proxies do not count their clients' requests, so a move can cut a long request to a pod that has just moved, or a very slow download or upload",
-      hint: 'add downstream_rq_active to meshConfig.defaultConfig.proxyStatsMatcher.inclusionSuffixes; it applies to new pods',
+      hint: `add ${JSON.stringify(requestMatcher)} to meshConfig.defaultConfig.proxyStatsMatcher; it applies to new pods`,
     },
   ];
 }
