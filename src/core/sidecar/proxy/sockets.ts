@@ -20,7 +20,7 @@ function socketsOf(tables: string) {
     const [, local = '', , state, queues = '', timer = '', retransmits = '', , probes] = line.trim().split(/\s+/);
     const [port, unsentBytes] = [local.split(':')[1] ?? '', queues].map((hex) => Number.parseInt(hex, 16));
     const isLost = Math.max(Number.parseInt(retransmits, 16), Number(probes)) >= mostUnanswered;
-    return { port, state, isBlocked: timer.startsWith(windowTimer), unsentBytes: isLost ? 0 : (unsentBytes ?? 0) };
+    return { port, state, isBlocked: timer.startsWith(windowTimer), isLost, unsentBytes: unsentBytes ?? 0 };
   });
 }
 
@@ -40,13 +40,15 @@ export function needsSendQueues({ enabled, closesListeners }: ProxyPolicy, readi
  */
 export function readSendQueues(tables: string, ports: readonly number[]): Reading {
   const sending = socketsOf(tables).filter(
-    ({ port = 0, isBlocked, unsentBytes }) => unsentBytes > (isBlocked ? 0 : smallQueueBytes) && ports.includes(port),
+    ({ port = 0, isBlocked, isLost, unsentBytes }) =>
+      !isLost && unsentBytes > (isBlocked ? 0 : smallQueueBytes) && ports.includes(port),
   );
   return { kind: 'active', count: sending.length, skipped: [] };
 }
 
 /**
- * Counts the sockets with a byte that has not arrived. With TPROXY, the port of a connection is not that of its listener.
+ * Counts the sockets with a byte that has not arrived, also if the client does not answer: the network may only stall.
+ * With TPROXY, the port of a connection is not that of its listener.
  * @param ignored the ports of Envoy that only the agent, probes and scrapes use
  */
 export function readAllSendQueues(tables: string, ignored: readonly number[]): Reading {
