@@ -10,6 +10,7 @@ import type { Target } from '../shared/change/namespace-sidecars.ts';
 import { newDifferenceReader } from '../shared/change/revision-differences.ts';
 import { inBatches } from '../shared/in-batches.ts';
 import { warnOfSkippedChecks } from '../shared/warn-of-skipped-checks.ts';
+import { slowClientsWarner } from './slow-clients.ts';
 
 export interface Candidate {
   readonly pod: Pod;
@@ -19,16 +20,20 @@ export interface Candidate {
 /** One for all namespaces of a call. */
 export class RevisionWarnings {
   readonly #readDifferences: ReturnType<typeof newDifferenceReader>;
+  readonly #readSlowClients: ReturnType<typeof slowClientsWarner>;
   readonly #cluster: ApiServer;
   readonly #targets: Target[] = [];
 
   constructor(cluster: ApiServer) {
     this.#readDifferences = newDifferenceReader(cluster);
+    this.#readSlowClients = slowClientsWarner(cluster);
     this.#cluster = cluster;
   }
 
-  ofSettings(candidates: readonly Candidate[]): Promise<readonly Problem[]> {
-    return this.#readDifferences(candidates.flatMap(changeOf)).catch(skipIfTransient);
+  async ofSettings(candidates: readonly Candidate[], namespace: string): Promise<readonly Problem[]> {
+    const changes = candidates.flatMap(changeOf);
+    const differences = await this.#readDifferences(changes).catch(skipIfTransient);
+    return changes.length === 0 ? differences : [...differences, ...(await this.#readSlowClients(namespace))];
   }
 
   /** A moved pod keeps the kind and the size of its sidecar, so a move does not show whether new pods work. */

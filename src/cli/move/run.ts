@@ -129,7 +129,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const candidates = flags.dryRun === true ? await withReplicaRefusals(cluster, namespace, all) : all;
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? pod.metadata.name : []));
   writeProblems(await readAutoscalerWarnings(cluster, namespace, moving).catch(skipIfTransient), io);
-  if (!isBack) writeProblems(await call.warnings.ofSettings(candidates), io);
+  if (!isBack) writeProblems(await call.warnings.ofSettings(candidates, namespace), io);
   await moveOrShow(candidates, context, call);
   call.warnings.remember(candidates, wanted);
   return moving.slice(0, flags.atMost).length;

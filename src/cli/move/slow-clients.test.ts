@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { slowClientsWarner } from './slow-clients.ts';
+
+for (const [what, namespace, field, expected] of [
+  ['another field', 'istio-system', 'stream_idle_timeout', ['a']],
+  ['the whole mesh', 'istio-system', 'delayed_close_timeout', []],
+  ['the whole mesh, in camel case', 'istio-system', 'delayedCloseTimeout', []],
+  ['the first namespace', 'a', 'delayed_close_timeout', ['b']],
+] as const)
+  test(`with an EnvoyFilter for ${what}, a move warns of cut downloads in [${expected.join()}]`, async () => {
+    const configPatches = [{ patch: { value: { typed_config: { [field]: '60s' } } } }];
+    const filter = { metadata: { name: 'filter', namespace }, spec: { configPatches } };
+    const send: ApiServer['send'] = async ({ path }) => ({
+      status: 200,
+      body: { items: path.includes(`/${namespace}/envoyfilters`) ? [filter] : [] },
+    });
+    const warn = slowClientsWarner({ send });
+    const paths = [await warn('a'), await warn('b'), await warn('c')].flat().map(({ path }) => path);
+    assert.deepEqual(paths, expected);
+  });

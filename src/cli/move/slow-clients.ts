@@ -1,0 +1,40 @@
+// During a drain, Envoy closes a connection after its response, and drops the rest if it cannot write for `delayed_close_timeout` (1 s).
+// Only an EnvoyFilter can change that.
+import { skipIfTransient } from '../../apps/shared/skipped-check.ts';
+import type { Problem } from '../../core/std/errors.ts';
+import type { ApiServer } from '../../ports/cluster.ts';
+import { readControlPlanes } from '../shared/control-planes.ts';
+import { listIfServed, noneIfForbidden } from '../shared/list-objects.ts';
+
+const warning: Problem = {
+  code: 'downloads-cut',
+  severity: 'warning',
+  message:
+    'no EnvoyFilter sets delayed_close_timeout, so a move can cut downloads of several MB if their clients read 1 MB/s or less',
+  hint: 'if your services have such clients, first apply the EnvoyFilter of docs/how-to/protect-long-requests.md',
+};
+
+/** The function warns once, of the first namespace without such a filter. It does not check which pods a filter selects. */
+export function slowClientsWarner(cluster: ApiServer): (namespace: string) => Promise<readonly Problem[]> {
+  let hasWarned = false;
+  let ofMesh: Promise<boolean> | undefined;
+  const read = async (namespace: string): Promise<readonly Problem[]> => {
+    ofMesh ??= readControlPlanes(cluster).then(({ roots }) => hasFilter(cluster, roots));
+    if (hasWarned || (await ofMesh) || (await hasFilter(cluster, [namespace]))) return [];
+    hasWarned = true;
+    return [{ ...warning, path: namespace }];
+  };
+  return (namespace) => read(namespace).catch(skipIfTransient);
+}
+
+async function hasFilter(cluster: ApiServer, namespaces: readonly string[]): Promise<boolean> {
+  const lists = namespaces.map((namespace) => {
+    const path = `/apis/networking.istio.io/v1alpha3/namespaces/${namespace}/envoyfilters`;
+    return listIfServed(cluster, path, undefined, setsTimeout).catch(noneIfForbidden);
+  });
+  return (await Promise.all(lists)).flat().includes(true);
+}
+
+function setsTimeout(filter: unknown): boolean {
+  return /"delayed_?close_?timeout":/i.test(JSON.stringify(filter));
+}
