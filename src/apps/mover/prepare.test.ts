@@ -288,6 +288,8 @@ const statistics: readonly (readonly [what: string, pod: Pod, isWarned: boolean]
   ['an expression for retries', matching('{inclusionRegexps: [.*upstream_rq_retry.*]}'), true],
   ['requests, but no buffers', matching('{inclusionSuffixes: [downstream_rq_active]}'), true],
   ['no buffers of HTTP/2', matching('{inclusionRegexps: [.*downstream_.*]}'), true],
+  ['the buffers of clusters', matching('{inclusionRegexps: [.*downstream_.*, cluster.*http2.*]}'), true],
+  ['an expression for all HTTP statistics', matching('{inclusionRegexps: [http.*]}'), false],
   ['the matcher of the hint', matching(JSON.stringify(requestMatcher).replaceAll('"', "'")), false],
   ['the prefix of all HTTP statistics', matching('{inclusionPrefixes: [http]}'), false],
   ['wider expressions', matching('{inclusionRegexps: [.*downstream_.*, http2.*]}'), false],

@@ -10,7 +10,7 @@ import type { Target } from '../shared/change/namespace-sidecars.ts';
 import { newDifferenceReader } from '../shared/change/revision-differences.ts';
 import { inBatches } from '../shared/in-batches.ts';
 import { warnOfSkippedChecks } from '../shared/warn-of-skipped-checks.ts';
-import { slowClientsWarner } from './slow-clients.ts';
+import { newSlowClientsReader } from './slow-clients.ts';
 
 export interface Candidate {
   readonly pod: Pod;
@@ -20,16 +20,17 @@ export interface Candidate {
 /** One for all namespaces of a call. */
 export class RevisionWarnings {
   readonly #readDifferences: ReturnType<typeof newDifferenceReader>;
-  readonly #readSlowClients: ReturnType<typeof slowClientsWarner>;
+  readonly #readSlowClients: ReturnType<typeof newSlowClientsReader>;
   readonly #cluster: ApiServer;
   readonly #targets: Target[] = [];
 
   constructor(cluster: ApiServer) {
     this.#readDifferences = newDifferenceReader(cluster);
-    this.#readSlowClients = slowClientsWarner(cluster);
+    this.#readSlowClients = newSlowClientsReader(cluster);
     this.#cluster = cluster;
   }
 
+  /** The settings of the two revisions, and that of Envoy for slow clients. */
   async ofSettings(candidates: readonly Candidate[], namespace: string): Promise<readonly Problem[]> {
     const changes = candidates.flatMap(changeOf);
     const differences = await this.#readDifferences(changes).catch(skipIfTransient);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { slowClientsWarner } from './slow-clients.ts';
+import { newSlowClientsReader } from './slow-clients.ts';
 
 for (const [what, namespace, field, expected] of [
   ['another field', 'istio-system', 'stream_idle_timeout', ['a']],
@@ -16,7 +16,11 @@ for (const [what, namespace, field, expected] of [
       status: 200,
       body: { items: path.includes(`/${namespace}/envoyfilters`) ? [filter] : [] },
     });
-    const warn = slowClientsWarner({ send });
+    const warn = newSlowClientsReader({ send });
     const paths = [await warn('a'), await warn('b'), await warn('c')].flat().map(({ path }) => path);
     assert.deepEqual(paths, expected);
   });
+
+test('an account that may not list EnvoyFilters gets no warning of cut downloads', async () => {
+  assert.deepEqual(await newSlowClientsReader({ send: async () => ({ status: 403, body: {} }) })('a'), []);
+});

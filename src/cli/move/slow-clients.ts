@@ -4,18 +4,18 @@ import { skipIfTransient } from '../../apps/shared/skipped-check.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { readControlPlanes } from '../shared/control-planes.ts';
-import { listIfServed, noneIfForbidden } from '../shared/list-objects.ts';
+import { isForbidden, listIfServed } from '../shared/list-objects.ts';
 
 const warning: Problem = {
   code: 'downloads-cut',
   severity: 'warning',
   message:
     'no EnvoyFilter sets delayed_close_timeout, so a move can cut downloads of several MB if their clients read 1 MB/s or less',
-  hint: 'if your services have such clients, first apply the EnvoyFilter of docs/how-to/protect-long-requests.md',
+  hint: 'if your services have such clients, see docs/how-to/protect-long-requests.md first',
 };
 
 /** The function warns once, of the first namespace without such a filter. It does not check which pods a filter selects. */
-export function slowClientsWarner(cluster: ApiServer): (namespace: string) => Promise<readonly Problem[]> {
+export function newSlowClientsReader(cluster: ApiServer): (namespace: string) => Promise<readonly Problem[]> {
   let hasWarned = false;
   let ofMesh: Promise<boolean> | undefined;
   const read = async (namespace: string): Promise<readonly Problem[]> => {
@@ -30,9 +30,14 @@ export function slowClientsWarner(cluster: ApiServer): (namespace: string) => Pr
 async function hasFilter(cluster: ApiServer, namespaces: readonly string[]): Promise<boolean> {
   const lists = namespaces.map((namespace) => {
     const path = `/apis/networking.istio.io/v1alpha3/namespaces/${namespace}/envoyfilters`;
-    return listIfServed(cluster, path, undefined, setsTimeout).catch(noneIfForbidden);
+    return listIfServed(cluster, path, undefined, setsTimeout).catch(mayExistIfForbidden);
   });
   return (await Promise.all(lists)).flat().includes(true);
+}
+
+function mayExistIfForbidden(error: unknown): readonly boolean[] {
+  if (isForbidden(error)) return [true];
+  throw error;
 }
 
 function setsTimeout(filter: unknown): boolean {

@@ -81,9 +81,9 @@ export function statsParameters(sources: StatsSources): {
 
 /** The statistics of `requestMatcher`: the beginning and the end of each name, and what an expression for it contains. */
 const requestStatistics = [
-  ['http.', '.downstream_rq_active', /downstream(_rq)?_?\.\*|downstream_rq_active/],
-  ['http.', '.downstream_cx_tx_bytes_buffered', /downstream(_cx)?_?\.\*|bytes_buffered/],
-  ['http2.pending_send_bytes', 'http2.pending_send_bytes', /http2\W*\.\*|pending_send_bytes/],
+  ['http.', '.downstream_rq_active', /^http\W*\.\*$|downstream(_rq)?_?\.\*|downstream_rq_active/],
+  ['http.', '.downstream_cx_tx_bytes_buffered', /^http\W*\.\*$|downstream(_cx)?_?\.\*|downstream_cx_tx_bytes_buffered/],
+  ['http2.pending_send_bytes', 'http2.pending_send_bytes', /^http\.\*$|^(\.\*)?http2\W*(\.\*$|pending_send_bytes)/],
 ] as const;
 
 /** Whether Envoy has the statistics of `requestMatcher`. The owner of a pod can write the regular expressions, so they are only read, not run. */

@@ -3,8 +3,7 @@
 // that moves pods cannot run other programs in them.
 import { pick } from '../../std/pick.ts';
 import { parseQuantity } from '../../std/quantity.ts';
-import { requestMatcher } from '../bootstrap/index.ts';
-import { drainDeadlineMs } from '../proxy/index.ts';
+import { drainDeadlineMs, requestSuffixes } from '../proxy/index.ts';
 import { drainDurationOf, staySeconds } from './bridge-drain.ts';
 import { type BridgePorts, newBridgePorts, nextBridgeName } from './bridge-ports.ts';
 import { bridgesOf, type Container, type Pod, proxyOf, runningBridges, type Variable } from './pod.ts';
@@ -42,19 +41,14 @@ export const startVariable = {
 export const startReference = `$(${startVariable.name})`;
 
 /** Lets Envoy count its clients' requests. Agents read this like an annotation, unless the pod has the same one. */
-const countingMetadata = JSON.stringify({
-  ANNOTATIONS: {
-    'sidecar.istio.io/statsInclusionSuffixes': requestMatcher.inclusionSuffixes.join(),
-    'sidecar.istio.io/statsInclusionRegexps': requestMatcher.inclusionRegexps.join(),
-  },
-});
+const countingMetadata = `{"ANNOTATIONS":{"sidecar.istio.io/statsInclusionSuffixes":"${requestSuffixes.join()}"}}`;
 
 /** The variables that a bridge has with its own values, and a regular expression for each value. */
 export const addedVariables = {
   DNS_PROXY_ADDR: 'localhost:[0-9]+',
   EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true',
   FAIRWAY_DRAIN_DEADLINE: '[0-9]+s',
-  ISTIO_METAJSON_FAIRWAY: countingMetadata.replace(/[{}.*]/g, '[$&]'),
+  ISTIO_METAJSON_FAIRWAY: countingMetadata.replace(/[{}.]/g, '[$&]'),
   MINIMUM_DRAIN_DURATION: '[0-9]+s',
 } as const;
 

@@ -45,7 +45,7 @@ test('the bridge is the new proxy with ports of its own, literal limits, and its
     DNS_PROXY_ADDR: `localhost:${ports.dns}`,
     EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true',
     ISTIO_METAJSON_FAIRWAY:
-      '{"ANNOTATIONS":{"sidecar.istio.io/statsInclusionSuffixes":"downstream_rq_active","sidecar.istio.io/statsInclusionRegexps":"http.*downstream_cx_tx_bytes_buffered,http2.pending_send_bytes"}}',
+      '{"ANNOTATIONS":{"sidecar.istio.io/statsInclusionSuffixes":"downstream_rq_active,downstream_cx_tx_bytes_buffered,http2.pending_send_bytes"}}',
     MINIMUM_DRAIN_DURATION: '30s',
   });
   assert.deepEqual(securityContext, { runAsUser: 1337, readOnlyRootFilesystem: false });

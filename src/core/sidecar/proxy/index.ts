@@ -55,5 +55,6 @@ export {
   parseStats,
   type Reading,
   requestCounters,
+  requestSuffixes,
   trafficPorts,
 } from './stats.ts';

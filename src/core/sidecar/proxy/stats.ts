@@ -40,8 +40,11 @@ export function parseStats(body: string): Stats {
 /** A request ends when its response is in Envoy's buffers: that of the connection, or with HTTP/2 that of its stream. */
 const [bufferedBytes, pendingBytes] = ['downstream_cx_tx_bytes_buffered', 'http2.pending_send_bytes'];
 
-/** A regular expression for the counters that show a request until Envoy has sent its response. */
-export const requestCounters = `downstream_rq_active|${bufferedBytes}|^${pendingBytes}`;
+/** The ends of the names of the counters that show a request until Envoy has sent its response. */
+export const requestSuffixes = ['downstream_rq_active', bufferedBytes, pendingBytes] as const;
+
+/** A regular expression for them. Clusters have the last one too, for the other direction. */
+export const requestCounters = requestSuffixes.join('|').replace(pendingBytes, '^$&');
 
 /** A tunnel of HBONE is a request for Envoy, but it carries a connection. */
 const tunnelsName = 'http.connect_terminate.downstream_rq_active';
