@@ -30,6 +30,8 @@ const {
   REPORT_URL = '',
   /** If not empty, /ready fails when a call to this URL fails. */
   READY_URL = '',
+  /** The size of the answer to /large. */
+  LARGE_BYTES = '0',
 } = process.env;
 const chunkMs = 250;
 const calls = { count: Number(CALLS), everyMs: 100, timeoutMs: 20_000 } as const;
@@ -85,6 +87,7 @@ function track(what: { on(event: 'close', then: () => void): unknown }): void {
 function answer(request: Request, response: Response): void {
   track(response);
   if (request.url === '/ready' && READY_URL !== '') return void answerByDependency(response);
+  if (request.url === '/large') return void response.end(Buffer.alloc(Number(LARGE_BYTES)));
   const ms = request.url === '/ready' ? 0 : Number(DELAY_MS);
   const isGrpc = request.headers['content-type'] === grpc;
   const encode = isGrpc ? grpcMessage : (content: string) => Buffer.from(content);

@@ -1,14 +1,14 @@
 // Starts workloads with their loads in a namespace of the cluster.
 import { isPodReady } from '../../../src/core/sidecar/handover/index.ts';
 import { apply, kubectl, until } from '../../cluster/kube.ts';
-import type { Pod, Revision } from '../../mesh/support/cluster.ts';
+import type { Pod } from '../../mesh/support/cluster.ts';
 import { endOfLoad, type Progress, startLoad, stopLoad } from '../../mesh/support/load.ts';
 import { clientPod, objectOf, serviceOf, small, typed } from './manifests.ts';
 import { traffics, type Workload } from './workloads.ts';
 
 interface Place {
   readonly namespace: string;
-  readonly revision: Revision | 'default';
+  readonly revision: string;
   /** Whether the client sets `tcp_migrate_req`. */
   readonly clientMigrates?: boolean;
 }
