@@ -265,7 +265,11 @@ for (const [what, request, isReady, expected] of [
 
 test('the way replace does not upgrade a pod that is not ready', async () => {
   const request = { namespace: 'shop', to: 'b', ways: ['replace'], isForward: true } as const;
-  assert.match(JSON.stringify(await chooseWay({} as WayContext, podOf('old', false), request)), /refused.*not ready/);
+  const context: Partial<WayContext> = { readMeshes: async () => [] };
+  assert.match(
+    JSON.stringify(await chooseWay(context as WayContext, podOf('old', false), request)),
+    /refused.*not ready/,
+  );
 });
 
 for (const [remutateAfterMs, kind, annotations] of [
