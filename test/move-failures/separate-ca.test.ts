@@ -37,6 +37,8 @@ test('moved pods do not use their first revision, and their next proxies get cer
   const [, ...uses] = (await check()).trim().split('\n');
   assert.match(uses.join('\n'), /^move-separate-ca\/Deployment\/single +new pods request it .*$/);
   await uninstall('ca-1');
+  const back = await fairway('move', '-n', namespace, '--back');
+  assert.match(back.stdout, /the control plane istio-system\/istiod-ca-1 is missing/);
   await moveTo('ca-3');
   const losses = [...(await stopLoads(namespace, workloads))].flatMap(([, { lost }]) => lost);
   assert.deepEqual(losses, []);

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Pod } from '../../core/sidecar/handover/index.ts';
+import { type Pod, recordKey } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { Cluster } from '../../ports/cluster.ts';
+import { readRemovedRefusal } from './certificate-authority.ts';
 import { preparePod } from './prepare.ts';
 import { RestartGate } from './restart-gate.ts';
 
@@ -51,3 +52,15 @@ test('a proxy does not restart if its CA has failed during the move', async () =
   const permission = await new RestartGate(clusterWith(down), 'shop', () => 0).enter(podWith(inCluster));
   assert.match(JSON.stringify(permission), /never.*istio-system\/istiod/);
 });
+
+for (const [service, isRefused] of [
+  [{ status: 404 }, true],
+  [{ status: 200, endpoints: [{ addresses: ['10.0.0.1'] }] }, false],
+] as const)
+  test(`a pod with a separate CA ${isRefused ? 'does not return to a removed' : 'returns to its first'} control plane`, async () => {
+    const from = { revision: 'old', image: 'a', separateCa: 'ca/csr' };
+    const annotations = { [recordKey]: JSON.stringify({ revision: 'new', image: 'b', from }) };
+    const pod = injectedPod('old', { metadata: { name: 'web', annotations } });
+    const refusal = await readRemovedRefusal(clusterWith(service), pod, { ...from, address: inCluster });
+    assert.equal(refusal !== undefined, isRefused);
+  });

@@ -2,7 +2,7 @@
 import { hasRunningBridge, incompatibility, type Pod, type Refusal } from '../../core/sidecar/handover/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { ProxyQuestions } from './ask-proxy.ts';
-import { readCaObstacle } from './certificate-authority.ts';
+import { readCaObstacle, readRemovedRefusal } from './certificate-authority.ts';
 import type { PodMove } from './move-context.ts';
 import { unanswered } from './refusals.ts';
 
@@ -13,9 +13,11 @@ const differenceHint =
 export async function readProxyRefusal(
   cluster: Cluster,
   pod: Pod,
-  { injected, isRescue = false }: PodMove,
+  { injected, destination, isRescue = false }: PodMove,
   { proxy, isMover }: { readonly proxy: ProxyQuestions; readonly isMover: boolean },
 ): Promise<Refusal | undefined> {
+  const removed = hasRunningBridge(pod) ? undefined : await readRemovedRefusal(cluster, pod, destination);
+  if (removed !== undefined) return removed;
   const caObstacle = hasRunningBridge(pod) ? undefined : await readCaObstacle(cluster, pod);
   const quicObstacle = isRescue ? undefined : await proxy.readQuicObstacle();
   const difference = incompatibility(pod, injected);

@@ -5,12 +5,17 @@ import { addressKey } from './record.ts';
 import { configOf, isSwitchedOn, variableOf } from './variables.ts';
 
 /** The Service of the CA that the pod's proxies use; undefined if the CA is not a Service of this cluster, or that is not certain. */
-export function caServiceOf(pod: Pod): { readonly namespace: string; readonly name: string } | undefined {
+export function caServiceOf(pod: Pod): ReturnType<typeof serviceAt> {
   const address = variableOf(proxyOf(pod), 'CA_ADDR') ?? '';
-  const [, name, namespace] = /^([-a-z0-9]+)\.([-a-z0-9]+)\.svc(?:\.cluster\.local)?:\d+$/.exec(address) ?? [];
   const isUnused = isSwitchedOn(pod, 'FILE_MOUNTED_CERTS');
   const isAliased = pod.spec.hostAliases?.some(({ hostnames }) => hostnames?.includes(address.split(':')[0] ?? ''));
-  return name === undefined || namespace === undefined || isUnused || isAliased ? undefined : { namespace, name };
+  return isUnused || isAliased ? undefined : serviceAt(address);
+}
+
+/** The Service of this cluster that HOST:PORT names; undefined for other addresses. */
+export function serviceAt(address: string): { readonly namespace: string; readonly name: string } | undefined {
+  const [, name, namespace] = /^([-a-z0-9]+)\.([-a-z0-9]+)\.svc(?:\.cluster\.local)?:\d+$/.exec(address) ?? [];
+  return name === undefined || namespace === undefined ? undefined : { namespace, name };
 }
 
 /**

@@ -11,7 +11,7 @@ export {
   readClientRequests,
   uncountedRequests,
 } from './buffers.ts';
-export { caServiceOf } from './ca-service.ts';
+export { caServiceOf, serviceAt } from './ca-service.ts';
 export { deadlineRefusal } from './deadline.ts';
 export {
   asCreated,
