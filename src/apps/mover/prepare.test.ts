@@ -281,6 +281,11 @@ test('a pod whose settings differ from those of new pods moves with a warning', 
 
 const edited = (from: string, to: string): Pod => JSON.parse(JSON.stringify(plain).replace(from, to)) as Pod;
 const matching = (matcher: string): Pod => edited('2}', `2,proxyStatsMatcher: ${matcher}}`);
+function exitingOnRequests(tag: string, more = {}): Pod {
+  const env = Object.entries({ FAIRWAY_EXIT_ON_ZERO: 'requests', ...more }).map(([name, value]) => ({ name, value }));
+  const pod = edited('"env":[', `"env":${JSON.stringify(env).slice(0, -1)},`);
+  return JSON.parse(JSON.stringify(pod).replace('proxyv2:a-1', `proxyv2:${tag}`)) as Pod;
+}
 const statistics: readonly (readonly [what: string, pod: Pod, isWarned: boolean])[] = [
   ["Istio's default statistics", plain, true],
   ['another suffix', annotated({ [suffixesKey]: 'upstream_rq_active' }), true],
@@ -293,11 +298,10 @@ const statistics: readonly (readonly [what: string, pod: Pod, isWarned: boolean]
   ['the matcher of the hint', matching(JSON.stringify(requestMatcher).replaceAll('"', "'")), false],
   ['the prefix of all HTTP statistics', matching('{inclusionPrefixes: [http]}'), false],
   ['wider expressions', matching('{inclusionRegexps: [.*downstream_.*, http2.*]}'), false],
-  [
-    'an agent that counts requests',
-    edited('"env":[', '"env":[{"name":"FAIRWAY_EXIT_ON_ZERO","value":"requests"},'),
-    false,
-  ],
+  ['an agent that counts requests', exitingOnRequests('a-1-fairway'), false],
+  ["that setting, but Istio's agent", exitingOnRequests('a-1'), true],
+  ['that setting, but FAIRWAY_COMPAT', exitingOnRequests('a-1-fairway', { FAIRWAY_COMPAT: 'istio' }), true],
+  ['that setting, but FAIRWAY_WITHOUT', exitingOnRequests('a-1-fairway', { FAIRWAY_WITHOUT: 'exit-on-zero' }), true],
 ];
 for (const [what, pod, isWarned] of statistics)
   test(`a pod with ${what} moves ${isWarned ? 'with' : 'without'} a warning of cut downloads`, async () => {

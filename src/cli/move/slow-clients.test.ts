@@ -3,15 +3,16 @@ import { test } from 'node:test';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { newSlowClientsReader } from './slow-clients.ts';
 
-for (const [what, namespace, field, expected] of [
-  ['another field', 'istio-system', 'stream_idle_timeout', ['a']],
-  ['the whole mesh', 'istio-system', 'delayed_close_timeout', []],
-  ['the whole mesh, in camel case', 'istio-system', 'delayedCloseTimeout', []],
-  ['the first namespace', 'a', 'delayed_close_timeout', ['b']],
+for (const [what, namespace, field, more, expected] of [
+  ['another field', 'istio-system', 'stream_idle_timeout', {}, ['a']],
+  ['a gateway', 'istio-system', 'delayed_close_timeout', { workloadSelector: {} }, ['a']],
+  ['the whole mesh', 'istio-system', 'delayed_close_timeout', {}, []],
+  ['the whole mesh, in camel case', 'istio-system', 'delayedCloseTimeout', {}, []],
+  ['the first namespace', 'a', 'delayed_close_timeout', { workloadSelector: {} }, ['b']],
 ] as const)
   test(`with an EnvoyFilter for ${what}, a move warns of cut downloads in [${expected.join()}]`, async () => {
     const configPatches = [{ patch: { value: { typed_config: { [field]: '60s' } } } }];
-    const filter = { metadata: { name: 'filter', namespace }, spec: { configPatches } };
+    const filter = { metadata: { name: 'filter', namespace }, spec: { configPatches, ...more } };
     const send: ApiServer['send'] = async ({ path }) => ({
       status: 200,
       body: { items: path.includes(`/${namespace}/envoyfilters`) ? [filter] : [] },

@@ -3,9 +3,10 @@
 // Istio's default statistics do not count such responses. Envoy's number of connections includes idle ones, which a drain does not close.
 // But Envoy's memory shrinks while it sends, grows while a filter collects an upload, and stays the same while its connections are idle.
 import type { Problem } from '../../std/errors.ts';
+import { hasFairwayAgent } from '../../workload/index.ts';
 import { countsClientRequests, requestMatcher } from '../bootstrap/index.ts';
 import { countActive, parseStats, requestCounters } from '../proxy/index.ts';
-import { type Pod, proxyOf } from './pod.ts';
+import { type Container, type Pod, proxyOf } from './pod.ts';
 import { usualPolicy } from './policy.ts';
 import { configOf, variableOf } from './variables.ts';
 
@@ -81,7 +82,7 @@ export function readClientRequests(text: string, unlisted = 0): number {
 /** A warning if `readClientRequests` can miss a request or a response in this pod. */
 export function uncountedRequests(pod: Pod, namespace: string): readonly Problem[] {
   const proxy = proxyOf(pod);
-  const exitOnZero = variableOf(proxy, 'FAIRWAY_EXIT_ON_ZERO') === 'requests' ? 'requests' : 'off';
+  const exitOnZero = hasCountingAgent(proxy) ? 'requests' : 'off';
   if (countsClientRequests({ annotations: pod.metadata.annotations ?? {}, config: configOf(proxy), exitOnZero }))
     return [];
   return [
@@ -94,4 +95,13 @@ export function uncountedRequests(pod: Pod, namespace: string): readonly Problem
       hint: `add ${JSON.stringify(requestMatcher)} to meshConfig.defaultConfig.proxyStatsMatcher; it applies to new pods`,
     },
   ];
+}
+
+/** Injectors write the variable for every image, but Istio's agent ignores it. */
+function hasCountingAgent(proxy: Container | undefined): boolean {
+  const [unit, compat, without] = ['EXIT_ON_ZERO', 'COMPAT', 'WITHOUT'].map((each) =>
+    variableOf(proxy, `FAIRWAY_${each}`),
+  );
+  const isOff = compat === 'istio' || without?.includes('exit-on-zero') === true;
+  return unit === 'requests' && !isOff && hasFairwayAgent(proxy?.image ?? '');
 }
