@@ -162,8 +162,8 @@ function avoidHarm(pod: NewPod, context: Context, revision: string): Verdict | u
   const usable = [...(served?.revisions ?? [])].filter(
     (each) => !rules.isRetired(each) && pod.isInjected?.(each) && pod.harmOf?.(each) === undefined,
   );
-  const other =
-    because === 'rejected' ? nearestOlder(usable, revision, rules) : usable.find((each) => each === instead);
+  const known = usable.find((each) => each === instead);
+  const other = known ?? (because === 'rejected' ? nearestOlder(usable, revision, rules) : undefined);
   return other === undefined
     ? undefined
     : labelVerdict(pod, context, other, { because, note: `using ${other}: ${why}` });

@@ -71,6 +71,16 @@ const gateways = (...labels: readonly (string | undefined)[]) => ({
 const rows: readonly (readonly [name: string, changes: Partial<ReviewContext>, verdict: string, templates?: string])[] =
   [
     ['a pod was rejected', { rejections }, 'leave rejected'],
+    [
+      'a pod without a served label was rejected, and the workload ran with a later name',
+      { ...failing('1-26-0-b'), failingProxies: undefined, ...unserved('1-25-3', '1-26-0-b') },
+      'label rejected 1-26-0-b',
+    ],
+    [
+      'a pod without a served label was rejected, and the last revision is gone',
+      { ...failing('1-24-0'), failingProxies: undefined, ...unserved('1-25-3') },
+      'label rejected 1-25-3',
+    ],
     ['a proxy fails', failing('1-25-2'), 'leave proxy-failing'],
     [
       'a proxy fails, and pods run another revision than their template has',

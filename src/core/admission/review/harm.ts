@@ -54,7 +54,8 @@ export function harmTest(owned: OwnedPod<Controller | undefined>, context: HarmC
   return (revision: string): Harm | undefined => {
     if (controller !== undefined && context.rejections?.has(controller, revision, nowMs) === true) {
       const events = `the Events of ${controller.kind}/${controller.name}`;
-      return { because: 'rejected', why: `a pod with revision ${revision} was rejected; ${events} show why` };
+      const why = `a pod with revision ${revision} was rejected; ${events} show why`;
+      return { because: 'rejected', why, instead: context.lastRevisions?.(controller)?.running };
     }
     const writesEvents = ['', 'apps', 'batch'].includes(controller?.group ?? 'none');
     return (
