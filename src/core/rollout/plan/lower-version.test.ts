@@ -18,6 +18,10 @@ const rows: readonly (readonly [from: string, to: string, isRollback: boolean])[
   ['asm-1208-2', 'asm-1208-1', true],
   ['2-6', '2-5', true],
   ['green', 'blue', false],
+  ['1-26-0-green', '1-26-0-blue', false],
+  ['1-26-0-9f3a2c1', '1-26-0-4e1b7aa', false],
+  ['1-26-0-9f3a2c1', '1-26-0-e41b7aa', false],
+  ['1-26-0-4e1b7aa', '1-25-2-9f3a2c1', true],
 ];
 for (const [from, to, isRollback] of rows)
   test(`${from} to ${to} is ${isRollback ? 'a' : 'no'} rollback`, () =>

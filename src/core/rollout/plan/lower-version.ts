@@ -16,7 +16,7 @@ export function isLowerVersion(
 ): boolean {
   const names = [revision, than];
   const versions = names.map(proxyVersions(fleet, images).versionOf);
-  return (orderOf(versions) || orderOf(names.map((name) => /(?<!\d)\d+(?:-\d+)+/.exec(name)?.[0]))) < 0;
+  return (orderOf(versions) || orderOf(names.map(numbersIn))) < 0;
 }
 
 /** By the versions, or else by the order of the names. */
@@ -29,6 +29,11 @@ export function isNewer(revision: string, than: string, fleet: Pick<Fleet, 'revi
 export function isOlder(revision: string, than: string, fleet: Pick<Fleet, 'revisions'> | undefined): boolean {
   const hasNumbers = [revision, than].every((name) => /\d/.test(name));
   return hasNumbers ? isNewer(than, revision, fleet) : isLowerVersion(revision, than, fleet);
+}
+
+/** A hash, such as that of a commit, may begin with a digit. */
+function numbersIn(name: string): string | undefined {
+  return /(?<!\d)\d+(?:-\d+)+/.exec(name.replace(/-(?=\d*[a-f])[\da-f]{4,}(?=-|$)/g, '-x'))?.[0];
 }
 
 /** 0 if one is unknown. */
