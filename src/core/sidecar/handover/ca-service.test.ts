@@ -26,6 +26,8 @@ function move(pod: Pod, revision: string): Pod {
   return annotate(begun, finishedMetadata(begun, to(revision))?.annotations);
 }
 
+const again = '{"name":"CA_ADDR","value":"istiod-old:15012"},$&';
+const overridden: Pod = JSON.parse(JSON.stringify(podWith(csr)).replace('{"name":"GOMEMLIMIT"', again));
 const pilot = 'pilot.istio-system.svc:15012';
 
 for (const [what, pod, expected] of [
@@ -34,6 +36,7 @@ for (const [what, pod, expected] of [
   ['a separate CA, back on its first proxy', move(move(podWith(csr), 'new'), 'old'), 'old'],
   ['a separate CA and an unfinished move', begin(podWith(csr), 'new'), 'old'],
   ['a separate CA and a bridge', annotate(move(podWith(csr), 'new'), { [moverKey]: 'bridged' }), 'old'],
+  ['a separate CA that a later variable overrides', move(overridden, 'new'), 'old'],
   ['the CA of its istiod', move(podWith('istiod-old.istio-system.svc:15012'), 'new'), 'old'],
   ['the CA of another istiod', move(podWith('istiod.istio-system.svc:15012'), 'new'), 'old'],
   ['a CA outside of the cluster, which may be its istiod', move(podWith('mesh.example.com:15012'), 'new'), 'old'],
