@@ -1,4 +1,4 @@
-// Whether a proxy that starts in a pod can get a certificate. Its CA is the one that was injected, also after a move.
+// Whether a proxy that starts in a pod can reach its CA and its control plane. The CA is the one that was injected, also after a move.
 import {
   caServiceOf,
   type Destination,

@@ -30,7 +30,7 @@ export class RevisionWarnings {
     this.#cluster = cluster;
   }
 
-  /** The settings of the two revisions, and that of Envoy for slow clients. */
+  /** Warns of settings that differ between the two revisions, and of a missing EnvoyFilter for slow clients. */
   async ofSettings(candidates: readonly Candidate[], namespace: string): Promise<readonly Problem[]> {
     const changes = candidates.flatMap(changeOf);
     const differences = await this.#readDifferences(changes).catch(skipIfTransient);

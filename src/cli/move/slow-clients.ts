@@ -3,6 +3,7 @@
 import { skipIfTransient } from '../../apps/shared/skipped-check.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { asObject, objectAt } from '../../core/std/json.ts';
+import { listPath } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { readControlPlanes } from '../shared/control-planes.ts';
 import { isForbidden, listIfServed } from '../shared/list-objects.ts';
@@ -34,7 +35,7 @@ async function hasFilter(
   counts: (filter: unknown) => boolean,
 ): Promise<boolean> {
   const lists = namespaces.map((namespace) => {
-    const path = `/apis/networking.istio.io/v1alpha3/namespaces/${namespace}/envoyfilters`;
+    const path = listPath(['networking.istio.io/v1alpha3', 'EnvoyFilter', 'envoyfilters'], namespace);
     return listIfServed(cluster, path, undefined, counts).catch(mayExistIfForbidden);
   });
   return (await Promise.all(lists)).flat().includes(true);

@@ -31,7 +31,7 @@ export function isOlder(revision: string, than: string, fleet: Pick<Fleet, 'revi
   return hasNumbers ? isNewer(than, revision, fleet) : isLowerVersion(revision, than, fleet);
 }
 
-/** A hash, such as that of a commit, may begin with a digit. */
+/** The first numbers of a name, such as `1-26-0`. The digits of a hash, as in `1-26-0-9f3a2c1`, do not belong to them. */
 function numbersIn(name: string): string | undefined {
   return /(?<!\d)\d+(?:-\d+)+/.exec(name.replace(/-(?=\d*[a-f])[\da-f]{4,}(?=-|$)/g, '-x'))?.[0];
 }

@@ -36,7 +36,10 @@ const neededPrefixes = ['cluster_manager', 'listener_manager', 'server', 'cluste
 const neededSuffixes = ['rbac.allowed', 'rbac.denied', 'shadow_allowed', 'shadow_denied'];
 /** Metrics of routes that have a stat_prefix. */
 const neededRegexps = ['vhost\\..*\\.route\\..*'];
-/** Shows each request until Envoy has sent its response. As suffixes, the buffers would add a series for each TCP and HTTP/2 destination. */
+/**
+ * The `proxyStatsMatcher` whose statistics show each request until Envoy has sent its response.
+ * It uses expressions for the buffers, because suffixes would add a series for each TCP and HTTP/2 destination.
+ */
 export const requestMatcher = {
   inclusionSuffixes: ['downstream_rq_active'],
   inclusionRegexps: ['http.*downstream_cx_tx_bytes_buffered', 'http2.pending_send_bytes'],

@@ -97,11 +97,10 @@ export function uncountedRequests(pod: Pod, namespace: string): readonly Problem
   ];
 }
 
-/** Injectors write the variable for every image, but Istio's agent ignores it. */
+/** Injectors write FAIRWAY_EXIT_ON_ZERO for every image, but Istio's agent ignores it. */
 function hasCountingAgent(proxy: Container | undefined): boolean {
-  const [unit, compat, without] = ['EXIT_ON_ZERO', 'COMPAT', 'WITHOUT'].map((each) =>
-    variableOf(proxy, `FAIRWAY_${each}`),
-  );
-  const isOff = compat === 'istio' || without?.includes('exit-on-zero') === true;
-  return unit === 'requests' && !isOff && hasFairwayAgent(proxy?.image ?? '');
+  const isRequested = variableOf(proxy, 'FAIRWAY_EXIT_ON_ZERO') === 'requests';
+  const actsAsIstio = variableOf(proxy, 'FAIRWAY_COMPAT') === 'istio';
+  const isLeftOut = variableOf(proxy, 'FAIRWAY_WITHOUT')?.includes('exit-on-zero') === true;
+  return isRequested && !actsAsIstio && !isLeftOut && hasFairwayAgent(proxy?.image ?? '');
 }

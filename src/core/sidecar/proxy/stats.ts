@@ -43,13 +43,13 @@ const [bufferedBytes, pendingBytes] = ['downstream_cx_tx_bytes_buffered', 'http2
 /** The ends of the names of the counters that show a request until Envoy has sent its response. */
 export const requestSuffixes = ['downstream_rq_active', bufferedBytes, pendingBytes] as const;
 
-/** A regular expression for them. Clusters have the last one too, for the other direction. */
-export const requestCounters = requestSuffixes.join('|').replace(pendingBytes, '^$&');
+/** A regular expression for them. `^` leaves out the counters of clusters, which are about requests to other pods. */
+export const requestCounters = `downstream_rq_active|${bufferedBytes}|^${pendingBytes}`;
 
 /** A tunnel of HBONE is a request for Envoy, but it carries a connection. */
 const tunnelsName = 'http.connect_terminate.downstream_rq_active';
 
-/** A client of HTTP/2 can lose what it has not read yet when its connection closes, so that connection never counts as idle. */
+/** Only these can be idle for `inbound-requests`. An HTTP/2 client can lose what it has not read yet when its connection closes. */
 const inboundHttp1 = /^http\.inbound.*\.downstream_cx_http1_active$/i;
 
 /** The path on Envoy's admin port whose answer `countActive` reads. */
