@@ -24,9 +24,7 @@ export function serviceAt(address: string): { readonly namespace: string; readon
  */
 export function separateCaOf(pod: Pod): string | undefined {
   const ca = caServiceOf(pod);
-  // `proxyMetadata` can add the variable again, with the address of an istiod.
-  const isRepeated = (proxyOf(pod)?.env ?? []).filter(({ name }) => name === 'CA_ADDR').length > 1;
-  if (ca === undefined || isRepeated || ca.name.startsWith('istiod')) return undefined;
+  if (ca === undefined || ca.name.startsWith('istiod')) return undefined;
   const controlPlanes = [textAt(configOf(proxyOf(pod)), 'discoveryAddress'), pod.metadata.annotations?.[addressKey]];
   return controlPlanes.some((each) => each?.split(/[.:]/, 1)[0] === ca.name) ? undefined : `${ca.namespace}/${ca.name}`;
 }

@@ -4,8 +4,9 @@ import { parseGoBool } from '../../std/go-bool.ts';
 import { asObject, type JsonObject } from '../../std/json.ts';
 import { type Container, type Pod, proxyOf } from './pod.ts';
 
+/** As in the kubelet, the last variable of a name wins. `proxyMetadata` can repeat one of the injector. */
 export function variableOf(container: Container | undefined, name: string): string | undefined {
-  return container?.env?.find((each) => each.name === name)?.value;
+  return container?.env?.findLast((each) => each.name === name)?.value;
 }
 
 /** Empty if it is invalid: an owner may have written it into the pod. */
