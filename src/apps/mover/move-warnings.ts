@@ -3,6 +3,7 @@ import { pinnedProblems } from '../../core/rollout/reach/index.ts';
 import {
   backupRisks,
   deployRisks,
+  invalidLinger,
   needsRollOutCheck,
   type Pod,
   portRisks,
@@ -47,7 +48,11 @@ async function readAll(cluster: Cluster, pod: Pod, move: PodMove, request: Reque
   const obstacle = (stuck && stuckObstacle(pod, stuck)) ?? (await readEntryObstacle(cluster, namespace, pod));
   const rollOut = await readRollOut(cluster, namespace, pod);
   const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs, rollOut }, obstacle);
-  const settings = [...stayingSettings(pod, injected, namespace), ...uncountedRequests(pod, namespace)];
+  const settings = [
+    stayingSettings(pod, injected, namespace),
+    uncountedRequests(pod, namespace),
+    invalidLinger(pod, namespace),
+  ].flat();
   const deploys = move.isRescue === true && !isMover ? await readDeployRisks(cluster, namespace, pod) : [];
   const reverted =
     move.isRescue === true || staying.length > 0 ? [] : await readRevertedServices(cluster, namespace, pod);

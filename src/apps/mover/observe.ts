@@ -14,6 +14,7 @@ import {
   isDrained,
   isMixedProxy,
   isRestartPending,
+  lingerMsOf,
   type Pod,
   type ProxyFacts,
   proxyName,
@@ -56,8 +57,10 @@ export class Observer {
   /** The pod's own proxy and the bridges that have not ended. */
   async observe(pod: Pod): Promise<Omit<HandoverFacts, 'failure'>> {
     const ownStatus = proxyStatusOf(pod);
-    const own = await this.#proxy(proxyOf(pod) ?? { name: proxyName }, ownStatus);
-    const bridges = await Promise.all(bridgesOf(pod).map((each) => this.#proxy(each, bridgeStatusOf(pod, each.name))));
+    const own = await this.#proxy(pod, proxyOf(pod) ?? { name: proxyName }, ownStatus);
+    const bridges = await Promise.all(
+      bridgesOf(pod).map((each) => this.#proxy(pod, each, bridgeStatusOf(pod, each.name))),
+    );
     // If two proxies are silent, port forwarding has probably failed, and the bridge still serves.
     if (!own.isOpen && isSilent(own) && bridges.some(isSilent))
       throw new TransientError("the pod's proxies do not answer");
@@ -87,13 +90,13 @@ export class Observer {
     return nowMs - sinceMs;
   }
 
-  async #proxy({ name, image }: Container, status: ContainerStatus | undefined): Promise<ProxyFacts> {
+  async #proxy(pod: Pod, { name, image }: Container, status: ContainerStatus | undefined): Promise<ProxyFacts> {
     const envoy = status?.state?.running === undefined ? undefined : await this.#envoy(name, status);
     const { isReady = false, isOpen = true, hasRejected = false, wasSlow = false, silentMs } = envoy ?? {};
     const isDraining = envoy?.isDraining === true;
     // If the pod's own proxy hangs, the move must still restart it when the bridge dies.
     const mayGuess = name === proxyName || silentMs === undefined;
-    const traffic = isOpen ? { active: 0, quietMs: 0 } : await this.#traffic.read(name, mayGuess);
+    const traffic = isOpen ? { active: 0, quietMs: 0 } : await this.#traffic.read(name, mayGuess, lingerMsOf(pod));
     const address = envoy?.controlPlane ?? this.#destination.address;
     const isNew = image === this.#destination.image && address === this.#destination.address;
     const state = { isReady, isServing: isReady || hasRejected, hasRejected, isOpen, wasSlow, isDraining, silentMs };

@@ -310,6 +310,19 @@ for (const [what, pod, isWarned] of statistics)
     assert.equal(JSON.stringify(prepared.warnings).includes('requests-uncounted'), isWarned);
   });
 
+for (const [linger, isWarned] of [
+  ['2m', false],
+  ['0', false],
+  ['120', true],
+  ['-1s', true],
+  ['', true],
+] as const)
+  test(`the linger time "${linger}" is ${isWarned ? 'invalid' : 'valid'}`, async () => {
+    const prepared = await prepare(annotated({ 'fairway.dev/linger': linger }), 'b-2', { isBack: false });
+    assert.ok(prepared.kind === 'moves');
+    assert.equal(JSON.stringify(prepared.warnings).includes('linger-invalid'), isWarned);
+  });
+
 test('the pod of a Gateway is refused, unless it has the revision', async () => {
   const own = { 'gateway.istio.io/managed': 'istio', 'sidecar.istio.io/inject': 'false' };
   const pod = { ...old, metadata: { name: 'web-istio-0', labels: own, annotations: { 'istio.io/rev': 'a-1' } } };

@@ -63,3 +63,24 @@ for (const [what, lists, stats, expected] of [
     for (list of lists) last = (await watch.read('istio-proxy', true)).active;
     assert.equal(last, expected);
   });
+
+for (const [what, lingerMs, listAt, connections, expected] of [
+  ['without a linger time', 0, () => host(0, 1), 1, 10],
+  ['with a linger time', 60_000, () => host(0, 1), 1, 60],
+  ['with a long request', 60_000, (seconds: number) => host(seconds <= 100 ? 1 : 0, 1), 1, 160],
+  ['with a late request', 60_000, (seconds: number) => host(0, seconds < 30 ? 1 : 2), 1, 90],
+  ['without connections', 60_000, () => host(0, 1), 0, 5],
+] as const)
+  test(`a closed proxy ${what} may end after ${expected} s`, async () => {
+    let seconds = 0;
+    const stats = () => `server.uptime: ${seconds - (seconds % 5)}\nserver.total_connections: ${connections}\n`;
+    const watch = new TrafficWatch(
+      (_, path) => Promise.resolve(path.startsWith('/clusters') ? listAt(seconds) : filtered(stats(), path)),
+      () => 1000 * seconds,
+    );
+    for (; seconds < 1000; seconds++) {
+      const { active, isSending } = await watch.read('istio-proxy', true, lingerMs);
+      if (active === 0 && isSending !== true) break;
+    }
+    assert.equal(seconds, expected);
+  });

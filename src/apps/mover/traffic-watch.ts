@@ -42,6 +42,8 @@ export class TrafficWatch {
   readonly #nowMs: () => number;
   /** The requests of closed proxies, and since when their number is the same. */
   readonly #requests = new Map<string, { readonly total: number; readonly sinceMs: number }>();
+  /** When a request of closed proxies was last seen. */
+  readonly #busyMs = new Map<string, number>();
   /** The buffers of closed proxies, since their last request has ended. */
   readonly #buffers = new Map<string, Buffers>();
   /** The upstream connections of closed proxies that are not established yet. */
@@ -56,12 +58,16 @@ export class TrafficWatch {
     this.#nowMs = nowMs;
   }
 
-  /** @param mayGuess if Envoy does not answer, assume that it has connections, instead of throwing */
-  async read(name: string, mayGuess: boolean): Promise<TrafficFacts> {
+  /**
+   * @param mayGuess if Envoy does not answer, assume that it has connections, instead of throwing
+   * @param lingerMs a proxy with connections counts as sending for this time after its last request
+   */
+  async read(name: string, mayGuess: boolean, lingerMs = 0): Promise<TrafficFacts> {
     const beganMs = this.#nowMs();
     if (beganMs < (this.#againMs.get(name) ?? 0)) return unknownTraffic;
     try {
-      return await this.#readTraffic(name);
+      const facts = await this.#readTraffic(name);
+      return this.#isLingering(name, facts, lingerMs) ? { ...facts, isSending: true } : facts;
     } catch (error) {
       if (error instanceof TransientError && mayGuess) return unknownTraffic;
       throw error;
@@ -88,6 +94,13 @@ export class TrafficWatch {
     if (work.active > 0) this.#buffers.set(name, buffersDuringRequest(quietMs));
     if (listed > 0 && quietMs >= streamMs) await this.#findCollectors(name);
     return { ...work, quietMs };
+  }
+
+  #isLingering(name: string, { active, quietMs }: TrafficFacts, lingerMs: number): boolean {
+    const nowMs = this.#nowMs();
+    if (active > 0) this.#busyMs.set(name, nowMs);
+    const idleMs = Math.min(quietMs, nowMs - (this.#busyMs.get(name) ?? Number.NEGATIVE_INFINITY));
+    return idleMs < lingerMs && this.#buffers.get(name)?.isDisconnected !== true;
   }
 
   /** The answer is long, so it is requested once, also if that fails. */

@@ -16,6 +16,8 @@ export const buffersQuery = `/stats?usedonly&filter=${encodeURIComponent(
 
 export interface Buffers {
   readonly isSending: boolean;
+  /** Whether an update since the last request has shown that no client is connected. */
+  readonly isDisconnected?: boolean;
   /** Envoy updates the statistics of `server` together, by default every five seconds. A new uptime shows an update. */
   readonly uptime: number | undefined;
   /** The number of requests that had begun at that update. */
@@ -52,8 +54,9 @@ export function readBuffers(text: string, requests: number, before = buffersDuri
   if (uptime === before.uptime) return before;
   const bytes = values.get('server.memory_allocated') ?? 0;
   const memory = compareMemory(before, bytes, requests);
-  const isSending = memory.updatesLeft > 0 && values.get('server.total_connections') !== 0;
-  return { ...memory, peakBytes: Math.max(bytes, before.peakBytes ?? 0), isSending, uptime, requests };
+  const isDisconnected = values.get('server.total_connections') === 0;
+  const isSending = memory.updatesLeft > 0 && !isDisconnected;
+  return { ...memory, peakBytes: Math.max(bytes, before.peakBytes ?? 0), isSending, isDisconnected, uptime, requests };
 }
 
 /** Only a new request or a new peak can raise the level. Otherwise the memory for configuration, which rises and falls, could prolong the wait without end. */

@@ -44,6 +44,7 @@ export {
 } from './facts.ts';
 export { hasKubeletSeen, imageFacts } from './kubelet-lag.ts';
 export { hasApplicationFailed, hasApplicationSucceeded, isDisrupted, isProxyLeftOver } from './left-over.ts';
+export { invalidLinger, lingerMsOf } from './linger.ts';
 export { hasMemoryLimit, type MemoryUse, type PodMetrics, type Refusal, readProxySize } from './memory.ts';
 export {
   adoptedMetadata,
