@@ -1,7 +1,7 @@
 // Warnings about the revision to which the pods of a namespace move.
 import type { Prepared, Wanted } from '../../apps/mover/prepare.ts';
 import { skipIfTransient } from '../../apps/shared/skipped-check.ts';
-import type { Pod } from '../../core/sidecar/handover/index.ts';
+import { type DrainingProxy, isGateway, type Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { revisionName } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -34,7 +34,7 @@ export class RevisionWarnings {
   async ofSettings(candidates: readonly Candidate[], namespace: string): Promise<readonly Problem[]> {
     const changes = candidates.flatMap(changeOf);
     const differences = await this.#readDifferences(changes).catch(skipIfTransient);
-    return changes.length === 0 ? differences : [...differences, ...(await this.#readSlowClients(namespace))];
+    return [...differences, ...(await this.#readSlowClients(namespace, candidates.flatMap(proxiesOf)))];
   }
 
   /** A moved pod keeps the kind and the size of its sidecar, so a move does not show whether new pods work. */
@@ -53,6 +53,11 @@ export class RevisionWarnings {
     const to = candidates.flatMap(changeOf)[0]?.to ?? (needsLabel ? revision : undefined);
     if (to !== undefined) this.#targets.push({ namespace, revision: revisionName(to) });
   }
+}
+
+function proxiesOf(candidate: Candidate): readonly DrainingProxy[] {
+  const revisions = changeOf(candidate).flatMap(({ from, to }) => [from, to]);
+  return revisions.map((each) => ({ revision: revisionName(each), isGateway: isGateway(candidate.pod) }));
 }
 
 function changeOf({ prepared }: Candidate) {

@@ -3,25 +3,46 @@ import { test } from 'node:test';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { newSlowClientsReader } from './slow-clients.ts';
 
-for (const [what, namespace, field, more, expected] of [
-  ['another field', 'istio-system', 'stream_idle_timeout', {}, ['a']],
-  ['a gateway', 'istio-system', 'delayed_close_timeout', { workloadSelector: {} }, ['a']],
-  ['the whole mesh', 'istio-system', 'delayed_close_timeout', {}, []],
-  ['the whole mesh, in camel case', 'istio-system', 'delayedCloseTimeout', {}, []],
-  ['the first namespace', 'a', 'delayed_close_timeout', { workloadSelector: {} }, ['b']],
-] as const)
+interface Filter {
+  readonly namespace?: string;
+  readonly labels?: object;
+  readonly spec?: object;
+  readonly match?: object;
+  readonly config?: object;
+  readonly isGateway?: boolean;
+}
+
+const rows: readonly (readonly [what: string, filter: Filter, warned: readonly string[]])[] = [
+  ['another field', { config: { stream_idle_timeout: '60s' } }, ['a']],
+  ['a gateway', { spec: { workloadSelector: {} } }, ['a']],
+  ['the whole mesh', {}, []],
+  ['the whole mesh, in camel case', { config: { delayedCloseTimeout: '60s' } }, []],
+  ['the first namespace', { namespace: 'a', spec: { workloadSelector: {} } }, ['b']],
+  ['all gateways', { match: { context: 'GATEWAY' } }, ['a']],
+  ['all gateways, which move', { match: { context: 'GATEWAY' }, isGateway: true }, []],
+  ['all sidecars', { match: { context: 'SIDECAR_INBOUND' } }, []],
+  ['all sidecars, while gateways move', { match: { context: 'SIDECAR_INBOUND' }, isGateway: true }, ['a']],
+  ['one version', { match: { proxy: { proxyVersion: '^1\\.20' } } }, ['a']],
+  ['one revision', { labels: { 'istio.io/rev': 'new' } }, ['a']],
+  ['a shorter time', { config: { delayed_close_timeout: '0.1s' } }, ['a']],
+  ['no time limit', { config: { delayed_close_timeout: '0s' } }, []],
+];
+const proxiesOf = (isGateway = false) => ['old', 'new'].map((revision) => ({ revision, isGateway }));
+
+for (const [what, { namespace = 'istio-system', labels, spec, match, config, isGateway }, expected] of rows)
   test(`with an EnvoyFilter for ${what}, a move warns of cut downloads in [${expected.join()}]`, async () => {
-    const configPatches = [{ patch: { value: { typed_config: { [field]: '60s' } } } }];
-    const filter = { metadata: { name: 'filter', namespace }, spec: { configPatches, ...more } };
+    const configPatches = [{ match, patch: { value: { typed_config: config ?? { delayed_close_timeout: '60s' } } } }];
+    const filter = { metadata: { name: 'filter', namespace, labels }, spec: { configPatches, ...spec } };
     const send: ApiServer['send'] = async ({ path }) => ({
       status: 200,
       body: { items: path.includes(`/${namespace}/envoyfilters`) ? [filter] : [] },
     });
-    const warn = newSlowClientsReader({ send });
+    const read = newSlowClientsReader({ send });
+    const warn = (name: string) => read(name, proxiesOf(isGateway));
     const paths = [await warn('a'), await warn('b'), await warn('c')].flat().map(({ path }) => path);
     assert.deepEqual(paths, expected);
   });
 
 test('an account that may not list EnvoyFilters gets no warning of cut downloads', async () => {
-  assert.deepEqual(await newSlowClientsReader({ send: async () => ({ status: 403, body: {} }) })('a'), []);
+  assert.deepEqual(await newSlowClientsReader({ send: async () => ({ status: 403, body: {} }) })('a', proxiesOf()), []);
 });

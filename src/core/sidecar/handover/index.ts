@@ -13,6 +13,7 @@ export {
 } from './buffers.ts';
 export { caServiceOf, serviceAt } from './ca-service.ts';
 export { deadlineRefusal } from './deadline.ts';
+export { type DelayedClose, type DrainingProxy, delayedCloseOf, delaysClose } from './delayed-close.ts';
 export {
   asCreated,
   asNewPod,
