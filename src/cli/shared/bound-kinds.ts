@@ -3,7 +3,6 @@ import type { ObjectType } from '../../core/workload/index.ts';
 
 /** Only objects with this label are read. */
 export const boundKinds: readonly ObjectType[] = [
-  ['networking.istio.io/v1beta1', 'ServiceEntry', 'serviceentries'],
   ['gateway.networking.k8s.io/v1', 'HTTPRoute', 'httproutes'],
   ['gateway.networking.k8s.io/v1', 'GRPCRoute', 'grpcroutes'],
   ['networking.istio.io/v1beta1', 'WorkloadEntry', 'workloadentries'],

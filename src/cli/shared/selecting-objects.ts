@@ -130,7 +130,10 @@ export async function readMeshWide(cluster: ApiServer, options: MeshWideOptions 
   // After any other error, a pod could lose a policy of the whole mesh unnoticed.
   const onForbidden = skip;
   const lists = [
-    readTypes(cluster, [...boundKinds, ...typesOf('DestinationRule')], { query: labelled, onForbidden }),
+    readTypes(cluster, [...boundKinds, ...typesOf('DestinationRule', 'ServiceEntry')], {
+      query: labelled,
+      onForbidden,
+    }),
     readTypes(cluster, [...typesOf('NetworkPolicy', 'Gateway', 'VirtualService'), ...otherPolicies], { onForbidden }),
     ...roots.flatMap((namespace) => [
       readTypes(cluster, configuringTypes, { namespace, onForbidden: () => onUnread?.(namespace) }),

@@ -27,6 +27,7 @@ export const globalPolicyTypes: readonly ObjectType[] = [
 export const configuringTypes: readonly ObjectType[] = [
   ['networking.istio.io/v1beta1', 'DestinationRule', 'destinationrules'],
   ['networking.istio.io/v1beta1', 'VirtualService', 'virtualservices'],
+  ['networking.istio.io/v1beta1', 'ServiceEntry', 'serviceentries'],
   ['networking.istio.io/v1beta1', 'Gateway', 'gateways'],
   ['networking.istio.io/v1alpha3', 'EnvoyFilter', 'envoyfilters'],
   ['networking.istio.io/v1beta1', 'Sidecar', 'sidecars'],

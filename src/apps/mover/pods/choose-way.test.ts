@@ -111,16 +111,18 @@ for (const [what, object, tag, expected, isUrgent = false] of rows)
     assert.match('because' in choice ? choice.because : choice.kind, expected);
   });
 
-for (const [track, expected] of [
-  ['live', /^Service x selects the pod by the label track/],
-  ['other', /^replace$/],
+for (const [plural, track, expected] of [
+  ['services', 'live', /^Service x selects the pod by the label track/],
+  ['services', 'other', /^replace$/],
+  ['serviceentries', 'live', /^ServiceEntry x selects the pod by the label track/],
 ] as const)
-  test(`the way replace checks a Service for the track ${track}, if the pod has got the label track=live later`, async () => {
+  test(`the way replace checks ${plural} for the track ${track}, if the pod has got the label track=live later`, async () => {
     const { pod, context } = replaceable(injected('b', '1.26.0'));
     const labelled = { ...pod, metadata: { ...pod.metadata, labels: { ...pod.metadata.labels, track: 'live' } } };
-    const items = [{ ...named('v1', 'Service'), spec: { selector: { track } } }];
+    const spec = plural === 'services' ? { selector: { track } } : { workloadSelector: { labels: { track } } };
+    const items = [{ metadata: { name: 'x', namespace: 'shop' }, spec }];
     const send = async (request: ClusterRequest) =>
-      request.path.includes('/services') ? { status: 200, body: { items } } : await context.cluster.send(request);
+      request.path.includes(`/${plural}`) ? { status: 200, body: { items } } : await context.cluster.send(request);
     const own = { ...context, cluster: { ...context.cluster, send } };
     const choice = await chooseWay(own, labelled, { namespace: 'shop', to: 'b', ways: ['replace'] });
     assert.match('because' in choice ? choice.because : choice.kind, expected);

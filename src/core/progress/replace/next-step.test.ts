@@ -22,6 +22,8 @@ function old(changes: object = {}, metadata: object = {}, isReady = true) {
 
 const seen = (changes: Changes) => example({ pod: old(), others, ...changes });
 
+const slow = { pod: old(late), available: 1, spec: { minReadySeconds: 60 } };
+
 const status = { [injectionStatusKey]: '{"revision":"a"}' };
 const meshed = old({}, { annotations: { ...old({ since: '1970-01-01T00:05:00Z' }).metadata.annotations, ...status } });
 const beside = (time: string, annotations: object) =>
@@ -59,6 +61,12 @@ for (const [title, observed, expected] of [
   ],
   ['the status still counts the old pod', seen({ others: unready }), 'wait'],
   ['minReadySeconds have not passed', seen({ available: 1 }), 'wait'],
+  [
+    'they have not passed at the deadline',
+    seen({ ...slow, others: [podOf('other'), podOf('new', true, created)] }),
+    'wait',
+  ],
+  ['they do not help a pod that is not ready', seen({ ...slow, others: unready }), 'undo not-ready'],
   ['the ReplicaSet is about to delete a pod', seen({ setReplicas: 1 }), 'wait'],
   ['it has created one pod too many', seen({ others: [...others, podOf('extra', false)] }), 'wait'],
   [

@@ -71,8 +71,8 @@ function awaitReplacement(observed: Remaining, record: Replacement, nowMs: numbe
   const { pod, set, replicas } = observed;
   if (replicas === undefined || !allowsExtraPod(replicas.deployment)) return undo(observed, record, 'changed');
   if (hasNewPodWithoutProxy(observed, record)) return undo(observed, record, 'no-proxy');
-  const waitOrUndo = (reason: UndoReason): Step =>
-    isOverdue(record, replicas.deployment, nowMs) ? undo(observed, record, reason) : wait;
+  const isOverdue = ageMs(record, nowMs) >= limitMs(replicas.deployment, newPodsOf(observed, record));
+  const waitOrUndo = (reason: UndoReason): Step => (isOverdue ? undo(observed, record, reason) : wait);
   const desired = replicas.deployment.spec.replicas;
   // If a revision makes all pods unready, they must still be able to leave it one after the other.
   const needed = isPodReady(pod) ? desired : Math.min(desired, record.others + 1);
@@ -148,9 +148,12 @@ function ageMs({ since }: Replacement, nowMs: number): number {
   return Math.abs(nowMs - (parseRfc3339(since) ?? 0));
 }
 
-function isOverdue(record: Replacement, { spec }: Deployment, nowMs: number): boolean {
-  const limitMs = Math.min(spec.progressDeadlineSeconds ?? longestWaitSeconds, longestWaitSeconds) * 1000;
-  return ageMs(record, nowMs) >= limitMs;
+/** As in a roll-out, pods must get ready by the deadline, and may become available after it. */
+function limitMs({ spec }: Deployment, newPods: readonly Pod[]): number {
+  const { progressDeadlineSeconds = longestWaitSeconds, minReadySeconds = 0 } = spec;
+  const areReady = newPods.length > 0 && newPods.every(isPodReady);
+  const limited = (seconds: number): number => 1000 * Math.min(seconds, longestWaitSeconds);
+  return limited(progressDeadlineSeconds) + (areReady ? limited(minReadySeconds) : 0);
 }
 
 /** Without a ReplicaSet, Kubernetes would have deleted the pod whatever its budget says. An eviction might never be allowed. */
