@@ -46,6 +46,7 @@ for (const [plural, namespace, spec, count] of [
   ['tcproutes', 'db', {}, 1],
   ['virtualservices', 'shop', {}, 1],
   ['destinationrules', 'db', {}, 1],
+  ['serviceentries', 'db', {}, 1],
   ['networkpolicies', 'db', { ingress: [{ from: [peer] }] }, 1],
   ['envoyfilters', 'mesh', {}, 1],
   ['envoyfilters', 'shared', {}, 1],
@@ -59,6 +60,16 @@ for (const [plural, namespace, spec, count] of [
     for (const objects of [await readSelectingFor(cluster, 'shop'), await readSelecting(cluster)])
       assert.equal(lostSelections(objects, pods, versions).length, count);
   });
+
+test('a ServiceEntry without the label counts if it selects pods by their revision', async () => {
+  const entry = { metadata: { name: 'x', namespace: 'shop' }, spec: { workloadSelector: { labels } } };
+  const send: ApiServer['send'] = async ({ path }) => ({
+    status: 200,
+    body: { items: /serviceentries(?!.*labelSelector)/.test(path) && !path.includes('istio-system') ? [entry] : [] },
+  });
+  for (const objects of [await readSelectingFor({ send }, 'shop'), await readSelecting({ send })])
+    assert.equal(objects.map(({ kind }) => kind).join(), 'ServiceEntry');
+});
 
 /** RBAC answers before the API server looks for the type. */
 function forbidding(discovery: { readonly status: number; readonly body: object }): ApiServer {
