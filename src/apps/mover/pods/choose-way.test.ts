@@ -284,3 +284,26 @@ for (const [remutateAfterMs, kind, annotations] of [
     const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'], remutateAfterMs });
     assert.equal(choice.kind, kind);
   });
+
+const withHbone = (pod: object): ReturnType<typeof injectedPod> =>
+  JSON.parse(JSON.stringify(pod).replace('"env":[', '$&{"name":"ISTIO_META_ENABLE_HBONE","value":"true"},'));
+
+for (const [what, created, ownerReferences, expected] of [
+  ['a revision without it', injectedPod('b'), undefined, 'replace'],
+  ['such a revision, without a Deployment,', injectedPod('b'), [], 'in-place'],
+  ['a revision with it', withHbone(injectedPod('b')), undefined, 'in-place'],
+] as const)
+  test(`a pod with HBONE goes to ${what} in the way ${expected}`, async () => {
+    const { pod, context } = replaceable(created);
+    const metadata = { ...pod.metadata, ...(ownerReferences && { ownerReferences }) };
+    const own = { ...withHbone(injectedPod('a')), metadata };
+    const podHttp = () => Promise.resolve({ status: 503, body: '' });
+    const both = { ...context, podHttp, readMetrics: async () => new Map() };
+    const choice = await chooseWay(both, own, {
+      namespace: 'shop',
+      to: 'b',
+      ways: ['in-place', 'replace'],
+      isUrgent: true,
+    });
+    assert.equal('because' in choice ? choice.because : choice.kind, expected);
+  });

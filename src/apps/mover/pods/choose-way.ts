@@ -2,6 +2,7 @@
 import type { MoveResult } from '../../../core/progress/moves/index.ts';
 import { adviceToAdd, type Way } from '../../../core/rollout/fleet/index.ts';
 import {
+  dropsHbone,
   isPodReady,
   type Pod,
   proxyOf,
@@ -65,7 +66,8 @@ async function tryWays(context: WayContext, pod: Pod, request: Request): Promise
     return refused(way, { because: error.message, hint: 'repair that webhook' });
   });
   const isImpossible = first.kind === 'refused' || (way === 'replace' && first.kind === 'later');
-  if (!isImpossible || others.length === 0) return first;
+  const mayFail = first.kind === 'in-place' && dropsHbone(pod, first.move.injected);
+  if (!(isImpossible || mayFail) || others.length === 0) return first;
   const next = await tryWays(context, pod, { ...request, ways: others });
   if (next.kind !== 'refused') return next;
   if (first.kind !== 'refused') return first;

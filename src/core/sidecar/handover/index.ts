@@ -18,6 +18,7 @@ export {
   asCreated,
   asNewPod,
   destinationOf,
+  dropsHbone,
   incompatibility,
   isFromSameRepository,
   noInjector,
