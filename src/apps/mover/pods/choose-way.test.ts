@@ -288,22 +288,23 @@ for (const [remutateAfterMs, kind, annotations] of [
 const withHbone = (pod: object): ReturnType<typeof injectedPod> =>
   JSON.parse(JSON.stringify(pod).replace('"env":[', '$&{"name":"ISTIO_META_ENABLE_HBONE","value":"true"},'));
 
-for (const [what, created, ownerReferences, expected] of [
-  ['a revision without it', injectedPod('b'), undefined, 'replace'],
-  ['such a revision, without a Deployment,', injectedPod('b'), [], 'in-place'],
-  ['a revision with it', withHbone(injectedPod('b')), undefined, 'in-place'],
+const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone' }] } };
+const [plain, next] = [injectedPod('a'), injectedPod('b')];
+const [hbone, apart] = [withHbone(plain), { ...plain, spec: { ...plain.spec, affinity } }];
+
+for (const [what, own, created, first, more, expected] of [
+  ['leaves HBONE', hbone, next, 'in-place', {}, 'replace'],
+  ['leaves HBONE, and has no Deployment,', hbone, next, 'in-place', { ownerReferences: [] }, 'in-place'],
+  ['keeps HBONE', hbone, withHbone(next), 'in-place', {}, 'in-place'],
+  ['has anti-affinity', apart, next, 'replace', {}, 'in-place'],
+  ['has no anti-affinity', plain, next, 'replace', {}, 'replace'],
 ] as const)
-  test(`a pod with HBONE goes to ${what} in the way ${expected}`, async () => {
+  test(`a pod that ${what} goes back in the way ${expected}`, async () => {
     const { pod, context } = replaceable(created);
-    const metadata = { ...pod.metadata, ...(ownerReferences && { ownerReferences }) };
-    const own = { ...withHbone(injectedPod('a')), metadata };
     const podHttp = () => Promise.resolve({ status: 503, body: '' });
     const both = { ...context, podHttp, readMetrics: async () => new Map() };
-    const choice = await chooseWay(both, own, {
-      namespace: 'shop',
-      to: 'b',
-      ways: ['in-place', 'replace'],
-      isUrgent: true,
-    });
+    const ways = [first, first === 'replace' ? 'in-place' : 'replace'] as const;
+    const request = { namespace: 'shop', to: 'b', ways, isUrgent: true };
+    const choice = await chooseWay(both, { ...own, metadata: { ...pod.metadata, ...more } }, request);
     assert.equal('because' in choice ? choice.because : choice.kind, expected);
   });

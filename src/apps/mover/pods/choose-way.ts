@@ -2,7 +2,6 @@
 import type { MoveResult } from '../../../core/progress/moves/index.ts';
 import { adviceToAdd, type Way } from '../../../core/rollout/fleet/index.ts';
 import {
-  dropsHbone,
   isPodReady,
   type Pod,
   proxyOf,
@@ -20,6 +19,7 @@ import { withWayOut } from '../refusals.ts';
 import { replaceRefusal, youngLabel } from '../replace-pod.ts';
 import { podReader, readReplicaRefusal } from '../replicas.ts';
 import { type MeshSource, readTrustRefusal } from '../trust-refusal.ts';
+import { isDoubtful } from './doubtful-way.ts';
 
 export interface WayContext extends Access, MeshSource {
   readonly nowMs: () => number;
@@ -66,8 +66,7 @@ async function tryWays(context: WayContext, pod: Pod, request: Request): Promise
     return refused(way, { because: error.message, hint: 'repair that webhook' });
   });
   const isImpossible = first.kind === 'refused' || (way === 'replace' && first.kind === 'later');
-  const mayFail = first.kind === 'in-place' && dropsHbone(pod, first.move.injected);
-  if (!(isImpossible || mayFail) || others.length === 0) return first;
+  if (others.length === 0 || !(isImpossible || isDoubtful(first, pod, request.isUrgent))) return first;
   const next = await tryWays(context, pod, { ...request, ways: others });
   if (next.kind !== 'refused') return next;
   if (first.kind !== 'refused') return first;

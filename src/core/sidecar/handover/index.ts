@@ -18,7 +18,6 @@ export {
   asCreated,
   asNewPod,
   destinationOf,
-  dropsHbone,
   incompatibility,
   isFromSameRepository,
   noInjector,
@@ -140,3 +139,4 @@ export { type Began, type Step, stepKey } from './step.ts';
 export { readyOrStuck, type StuckPods, stuckObstacle } from './stuck-pods.ts';
 export { trialMarks } from './trial.ts';
 export { trackUnlisted, type Unlisted } from './unlisted.ts';
+export { isSwitchedOn } from './variables.ts';
