@@ -15,7 +15,7 @@ const namespace = 'move-slow-reader';
 const [older, newer] = revisions;
 const names = ['plain', 'lingering'] as const;
 /** Longer than a move without the annotation, and shorter than the annotation's time. */
-const pauseMs = 60_000;
+const pauseMs = 50_000;
 const [, key = '', time = ''] =
   /```yaml\n(fairway\.dev\/\S+): (\S+)/.exec(readFileSync('docs/how-to/protect-long-requests.md', 'utf8')) ?? [];
 let connection: Connection;

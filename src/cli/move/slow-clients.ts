@@ -30,12 +30,16 @@ export function newSlowClientsReader(cluster: ApiServer): Reader {
   const read: Reader = async (namespace, proxies) => {
     if (hasWarned || proxies.length === 0) return [];
     ofMesh ??= await readMeshFilters(cluster);
-    const filters = [...ofMesh, ...(await readFilters(cluster, namespace))];
-    if (proxies.every((proxy) => filters.some((each) => delaysClose(each, proxy)))) return [];
+    const others = uncovered(proxies, ofMesh);
+    if (others.length === 0 || uncovered(others, await readFilters(cluster, namespace)).length === 0) return [];
     hasWarned = true;
     return [{ ...warning, path: namespace }];
   };
   return (namespace, proxies) => read(namespace, proxies).catch(skipIfTransient);
+}
+
+function uncovered(proxies: readonly DrainingProxy[], filters: readonly DelayedClose[]): readonly DrainingProxy[] {
+  return proxies.filter((proxy) => !filters.some((each) => delaysClose(each, proxy)));
 }
 
 /** A filter with a selector is not for the whole mesh. */

@@ -66,12 +66,9 @@ async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]
   });
   if (pod === undefined) return 'none: it has ended';
   if (pod.metadata.annotations?.[replacedKey] !== undefined) return 'replace: has begun';
-  const choice = await chooseWay(context, pod, {
-    ...pending,
-    ways,
-    isUrgent: isUrgent(pending),
-    hasBegun: reason === 'bridged' || reason === 'crashed',
-  });
+  const hasBegun = reason === 'bridged' || reason === 'crashed';
+  const request = { ...pending, isUrgent: isUrgent(pending), hasBegun };
+  const choice = await chooseWay(context, pod, { ...request, ways: hasBegun ? ['in-place'] : ways });
   if ('because' in choice) return `${choice.kind === 'later' ? 'later' : 'none'}: ${choice.because}`;
   return choice.kind === 'replace' ? describeReplace(pod) : choice.kind;
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { keptBytes } from '../../core/std/kept-bytes.ts';
-import { lostSelections } from '../../core/workload/index.ts';
+import { isNear, lostSelections } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { readSelecting, readSelectingFor } from './selecting-objects.ts';
 
@@ -69,6 +69,12 @@ test('a ServiceEntry without the label counts if it selects pods by their revisi
   });
   for (const objects of [await readSelectingFor({ send }, 'shop'), await readSelecting({ send })])
     assert.equal(objects.map(({ kind }) => kind).join(), 'ServiceEntry');
+});
+
+test('the selector of a ServiceEntry in the root namespace is only for the pods there', () => {
+  const entry = { kind: 'ServiceEntry', name: 'x', namespace: 'istio-system', path: [], crossesNamespaces: false };
+  const near = (namespace: string) => isNear({ ...entry, selector: { matchLabels: labels } }, namespace);
+  assert.deepEqual(['istio-system', 'shop'].map(near), [true, false]);
 });
 
 /** RBAC answers before the API server looks for the type. */

@@ -35,7 +35,7 @@ const controllers = [
 /** Many accounts have no right to list these, so a missing right is never an error. */
 const otherPolicies = [...pluginPolicyTypes, ...globalPolicyTypes];
 const skip = (): void => {};
-const exported = [...boundKinds, ...typesOf('DestinationRule', 'ServiceEntry')];
+const exportedTypes = [...boundKinds, ...typesOf('DestinationRule', 'ServiceEntry')];
 const labelled = `?labelSelector=${encodeURIComponent(revisionKey)}`;
 
 /** The rights to read network policies and Istio's configuration, and to find its control planes. */
@@ -130,7 +130,7 @@ export async function readMeshWide(cluster: ApiServer, options: MeshWideOptions 
   // After any other error, a pod could lose a policy of the whole mesh unnoticed.
   const onForbidden = skip;
   const lists = [
-    readTypes(cluster, exported, { query: labelled, onForbidden }),
+    readTypes(cluster, exportedTypes, { query: labelled, onForbidden }),
     readTypes(cluster, [...typesOf('NetworkPolicy', 'Gateway', 'VirtualService'), ...otherPolicies], { onForbidden }),
     ...roots.flatMap((namespace) => [
       readTypes(cluster, configuringTypes, { namespace, onForbidden: () => onUnread?.(namespace) }),

@@ -97,7 +97,7 @@ export function isNear(selecting: Selecting, ofPods: string | undefined): boolea
   if (ofPods === undefined) return true;
   const isOwn = namespace === undefined || namespace === ofPods;
   if (namespaces !== undefined) return namespaces.includes(ofPods) || (isOwn && namespaces.includes('.'));
-  if (localKinds.has(kind)) return isOwn;
+  if (localKinds.has(kind) || (kind === 'ServiceEntry' && !crossesNamespaces)) return isOwn;
   // Istio's objects in its own namespace are for the whole mesh, and so are Gateways and the subsets of a host.
   return isOwn || crossesNamespaces || isOfRoot(selecting) || kind === 'Gateway' || kind === 'DestinationRule';
 }

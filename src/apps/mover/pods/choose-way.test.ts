@@ -288,16 +288,22 @@ for (const [remutateAfterMs, kind, annotations] of [
 const withHbone = (pod: object): ReturnType<typeof injectedPod> =>
   JSON.parse(JSON.stringify(pod).replace('"env":[', '$&{"name":"ISTIO_META_ENABLE_HBONE","value":"true"},'));
 
-const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone' }] } };
 const [plain, next] = [injectedPod('a'), injectedPod('b')];
-const [hbone, apart] = [withHbone(plain), { ...plain, spec: { ...plain.spec, affinity } }];
+const hbone = withHbone(plain);
+
+function avoiding(app: string) {
+  const terms = [{ labelSelector: { matchLabels: { app } } }];
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } };
+  return { ...plain, spec: { ...plain.spec, affinity } };
+}
 
 for (const [what, own, created, first, more, expected] of [
   ['leaves HBONE', hbone, next, 'in-place', {}, 'replace'],
   ['leaves HBONE, and has no Deployment,', hbone, next, 'in-place', { ownerReferences: [] }, 'in-place'],
   ['keeps HBONE', hbone, withHbone(next), 'in-place', {}, 'in-place'],
-  ['has anti-affinity', apart, next, 'replace', {}, 'in-place'],
-  ['has no anti-affinity', plain, next, 'replace', {}, 'replace'],
+  ['avoids its replicas', avoiding('web'), next, 'replace', {}, 'in-place'],
+  ['avoids other pods', avoiding('db'), next, 'replace', {}, 'replace'],
+  ['avoids its replicas and leaves HBONE', withHbone(avoiding('web')), next, 'replace', {}, 'replace'],
 ] as const)
   test(`a pod that ${what} goes back in the way ${expected}`, async () => {
     const { pod, context } = replaceable(created);

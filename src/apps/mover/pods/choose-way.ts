@@ -19,7 +19,7 @@ import { withWayOut } from '../refusals.ts';
 import { replaceRefusal, youngLabel } from '../replace-pod.ts';
 import { podReader, readReplicaRefusal } from '../replicas.ts';
 import { type MeshSource, readTrustRefusal } from '../trust-refusal.ts';
-import { isDoubtful } from './doubtful-way.ts';
+import { mayFailInPlace, mayFailToReplace } from './doubtful-way.ts';
 
 export interface WayContext extends Access, MeshSource {
   readonly nowMs: () => number;
@@ -55,7 +55,8 @@ type Choice =
 export async function chooseWay(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
   const distrust = await readTrustRefusal(context, pod, request);
   if (distrust !== undefined) return refused(request.ways[0] ?? 'in-place', distrust);
-  return await tryWays(context, pod, request);
+  const prefersInPlace = request.isUrgent === true && request.ways.length > 1 && mayFailToReplace(pod);
+  return await tryWays(context, pod, prefersInPlace ? { ...request, ways: ['in-place', 'replace'] } : request);
 }
 
 async function tryWays(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
@@ -66,7 +67,8 @@ async function tryWays(context: WayContext, pod: Pod, request: Request): Promise
     return refused(way, { because: error.message, hint: 'repair that webhook' });
   });
   const isImpossible = first.kind === 'refused' || (way === 'replace' && first.kind === 'later');
-  if (others.length === 0 || !(isImpossible || isDoubtful(first, pod, request.isUrgent))) return first;
+  const mayFail = first.kind === 'in-place' && mayFailInPlace(pod, first.move.injected);
+  if (others.length === 0 || !(isImpossible || mayFail)) return first;
   const next = await tryWays(context, pod, { ...request, ways: others });
   if (next.kind !== 'refused') return next;
   if (first.kind !== 'refused') return first;

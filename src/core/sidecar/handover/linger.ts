@@ -6,7 +6,7 @@ import type { Pod } from './pod.ts';
 
 const lingerKey = 'fairway.dev/linger';
 
-/** Infinite if the annotation is invalid, so that a typing error loses no response. `connectionsMs` limits the wait. */
+/** Infinite if the annotation is invalid, so that a typo loses no response. `connectionsMs` limits the wait. */
 export function lingerMsOf({ metadata }: Pod): number {
   const ms = parseDurationMs(metadata.annotations?.[lingerKey] ?? '0') ?? -1;
   return ms < 0 ? Number.POSITIVE_INFINITY : ms;
