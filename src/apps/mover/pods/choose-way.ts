@@ -55,7 +55,7 @@ type Choice =
 export async function chooseWay(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
   const distrust = await readTrustRefusal(context, pod, request);
   if (distrust !== undefined) return refused(request.ways[0] ?? 'in-place', distrust);
-  const prefersInPlace = request.isUrgent === true && request.ways.length > 1 && mayFailToReplace(pod);
+  const prefersInPlace = request.isUrgent === true && new Set(request.ways).size > 1 && mayFailToReplace(pod);
   return await tryWays(context, pod, prefersInPlace ? { ...request, ways: ['in-place', 'replace'] } : request);
 }
 
