@@ -171,7 +171,7 @@ test('a machine with the first root.json follows all changes of keys', async () 
   assert.match(stderr, /root.json needs 2 signatures, but the folder has 1 .*\n {2}hint: copy one of these .* root-/);
   for (const name of others) cpSync(join(original, 'keys', name), join(keys, name));
   for (const kind of ['targets', 'online'])
-    for (const line of (await artifact(`rotate ${kind} ${signing}`, folder)).trim().split('\n'))
+    for (const line of (await artifact(`rotate ${kind} ${kind} ${signing}`, folder)).trim().split('\n'))
       rmSync(join(keys, /replaces (\S+\.pem)/.exec(line)?.[1] ?? ''));
   await artifact(`publish ${signing}`, folder);
   const verified = await artifact(`verify --store store --root ${original}/keys/root.json`, folder);

@@ -30,7 +30,7 @@ export async function publishArtifacts(files: readonly string[], flags: PublishF
   const replaced = added.find(({ target }) => published[target.path] !== undefined);
   if (replaced !== undefined && flags.replace !== true)
     throw new UsageError(`${repository.store.name} already has another ${replaced.target.path}`, {
-      hint: 'machines that have it keep it; --replace gives the new one to all others',
+      hint: 'use a new revision name for a new version; machines that have this one keep it, also as their previous revision, and --replace reaches only the others',
     });
   for (const each of found) await (added.includes(each) ? upload : repair)(repository.store, each, io);
   await sign(repository, Object.fromEntries(added.map(({ target }) => [target.path, target])), io.nowMs());

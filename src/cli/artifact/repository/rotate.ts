@@ -17,7 +17,7 @@ interface Old {
 export async function rotateKeys(names: readonly string[], flags: StoreFlags, io: Io): Promise<void> {
   const repository = await readRepository(flags, io);
   const before = repository.root;
-  const old = names.flatMap((name) => keysCalled(before.signed, name));
+  const old = keysCalledAny(before.signed, names);
   // The folder must have enough old keys before it gets new ones.
   for (const role of neededRoles(old)) signFor(before, role, new Metadata(before.signed), repository.keys);
   const folder = resolve(io.cwd, flags.keys);
@@ -47,6 +47,11 @@ async function signAgain(repository: Repository, old: readonly Old[], nowMs: num
 }
 
 const kinds: readonly KeyKind[] = ['root', 'targets', 'online'];
+
+/** Each key once, also if several names mean it. */
+function keysCalledAny(root: Root, names: readonly string[]): readonly Old[] {
+  return [...new Map(names.flatMap((name) => keysCalled(root, name)).map((key) => [key.id, key])).values()];
+}
 
 /** @throws UsageError if there is no such key */
 function keysCalled(root: Root, name: string): readonly Old[] {
