@@ -1,7 +1,7 @@
 // Warnings about the revision to which the pods of a namespace move.
 import type { Prepared, Wanted } from '../../apps/mover/prepare.ts';
 import { skipIfTransient } from '../../apps/shared/skipped-check.ts';
-import { type DrainingProxy, isGateway, type Pod } from '../../core/sidecar/handover/index.ts';
+import { type DrainingListeners, listenersOf, type Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { revisionName } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -34,7 +34,7 @@ export class RevisionWarnings {
   async ofSettings(candidates: readonly Candidate[], namespace: string): Promise<readonly Problem[]> {
     const changes = candidates.flatMap(changeOf);
     const differences = await this.#readDifferences(changes).catch(skipIfTransient);
-    return [...differences, ...(await this.#readSlowClients(namespace, candidates.flatMap(proxiesOf)))];
+    return [...differences, ...(await this.#readSlowClients(namespace, candidates.flatMap(drainingOf)))];
   }
 
   /** A moved pod keeps the kind and the size of its sidecar, so a move does not show whether new pods work. */
@@ -55,9 +55,9 @@ export class RevisionWarnings {
   }
 }
 
-function proxiesOf(candidate: Candidate): readonly DrainingProxy[] {
+function drainingOf(candidate: Candidate): readonly DrainingListeners[] {
   const revisions = changeOf(candidate).flatMap(({ from, to }) => [from, to]);
-  return revisions.map((each) => ({ revision: revisionName(each), isGateway: isGateway(candidate.pod) }));
+  return revisions.flatMap((each) => listenersOf(candidate.pod, revisionName(each)));
 }
 
 function changeOf({ prepared }: Candidate) {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { listenersOf } from '../../core/sidecar/handover/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { newSlowClientsReader } from './slow-clients.ts';
 
@@ -20,14 +21,20 @@ const rows: readonly (readonly [what: string, filter: Filter, warned: readonly s
   ['the first namespace', { namespace: 'a', spec: { workloadSelector: {} } }, ['b']],
   ['all gateways', { match: { context: 'GATEWAY' } }, ['a']],
   ['all gateways, which move', { match: { context: 'GATEWAY' }, isGateway: true }, []],
-  ['all sidecars', { match: { context: 'SIDECAR_INBOUND' } }, []],
+  ['one direction', { match: { context: 'SIDECAR_OUTBOUND' } }, ['a']],
+  ['one port', { match: { listener: { portNumber: 80 } } }, ['a']],
+  ['each connection manager', { match: { listener: { filterChain: { filter: {} } } } }, []],
   ['all sidecars, while gateways move', { match: { context: 'SIDECAR_INBOUND' }, isGateway: true }, ['a']],
   ['one version', { match: { proxy: { proxyVersion: '^1\\.20' } } }, ['a']],
   ['one revision', { labels: { 'istio.io/rev': 'new' } }, ['a']],
   ['a shorter time', { config: { delayed_close_timeout: '0.1s' } }, ['a']],
   ['no time limit', { config: { delayed_close_timeout: '0s' } }, []],
 ];
-const proxiesOf = (isGateway = false) => ['old', 'new'].map((revision) => ({ revision, isGateway }));
+
+function proxiesOf(isGateway = false) {
+  const containers = [{ name: 'istio-proxy', args: ['proxy', isGateway ? 'router' : 'sidecar'] }];
+  return ['old', 'new'].flatMap((each) => listenersOf({ metadata: { name: 'web' }, spec: { containers } }, each));
+}
 
 for (const [what, { namespace = 'istio-system', labels, spec, match, config, isGateway }, expected] of rows)
   test(`with an EnvoyFilter for ${what}, a move warns of cut downloads in [${expected.join()}]`, async () => {

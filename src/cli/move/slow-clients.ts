@@ -2,7 +2,7 @@
 import { skipIfTransient } from '../../apps/shared/skipped-check.ts';
 import {
   type DelayedClose,
-  type DrainingProxy,
+  type DrainingListeners,
   delayedCloseOf,
   delaysClose,
 } from '../../core/sidecar/handover/index.ts';
@@ -17,29 +17,32 @@ const warning: Problem = {
   code: 'downloads-cut',
   severity: 'warning',
   message:
-    'no EnvoyFilter extends delayed_close_timeout for the old and the new proxy, so a move can cut downloads of several MB if their clients read 1 MB/s or less',
+    'no EnvoyFilter extends delayed_close_timeout for all listeners of the old and the new proxy, so a move can cut downloads of several MB if their clients read 1 MB/s or less',
   hint: 'if your services have such clients, see docs/how-to/protect-long-requests.md first',
 };
 
-type Reader = (namespace: string, proxies: readonly DrainingProxy[]) => Promise<readonly Problem[]>;
+type Reader = (namespace: string, listeners: readonly DrainingListeners[]) => Promise<readonly Problem[]>;
 
 /** The function warns once, of the first namespace without such a filter. It does not check which pods a filter of that namespace selects. */
 export function newSlowClientsReader(cluster: ApiServer): Reader {
   let hasWarned = false;
   let ofMesh: readonly DelayedClose[] | undefined;
-  const read: Reader = async (namespace, proxies) => {
-    if (hasWarned || proxies.length === 0) return [];
+  const read: Reader = async (namespace, listeners) => {
+    if (hasWarned || listeners.length === 0) return [];
     ofMesh ??= await readMeshFilters(cluster);
-    const others = uncovered(proxies, ofMesh);
+    const others = uncovered(listeners, ofMesh);
     if (others.length === 0 || uncovered(others, await readFilters(cluster, namespace)).length === 0) return [];
     hasWarned = true;
     return [{ ...warning, path: namespace }];
   };
-  return (namespace, proxies) => read(namespace, proxies).catch(skipIfTransient);
+  return (namespace, listeners) => read(namespace, listeners).catch(skipIfTransient);
 }
 
-function uncovered(proxies: readonly DrainingProxy[], filters: readonly DelayedClose[]): readonly DrainingProxy[] {
-  return proxies.filter((proxy) => !filters.some((each) => delaysClose(each, proxy)));
+function uncovered(
+  listeners: readonly DrainingListeners[],
+  filters: readonly DelayedClose[],
+): readonly DrainingListeners[] {
+  return listeners.filter((each) => !filters.some((filter) => delaysClose(filter, each)));
 }
 
 /** A filter with a selector is not for the whole mesh. */
@@ -56,6 +59,6 @@ async function readFilters(cluster: ApiServer, namespace: string): Promise<reado
 }
 
 function mayExistIfForbidden(error: unknown): readonly DelayedClose[] {
-  if (isForbidden(error)) return [{ revision: undefined, forGateways: true, forSidecars: true, selectsPods: false }];
+  if (isForbidden(error)) return [{ revision: undefined, contexts: new Set(['ANY']), selectsPods: false }];
   throw error;
 }

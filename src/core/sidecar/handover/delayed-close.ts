@@ -3,40 +3,51 @@
 import { parseDurationMs } from '../../std/duration.ts';
 import { type JsonObject, objectAt, objectsAt, textAt } from '../../std/json.ts';
 import { revisionKey } from '../../workload/index.ts';
+import { isGateway, type Pod } from './pod.ts';
 
-/** A proxy that drains in a move. */
-export interface DrainingProxy {
+/** The listeners of one context, in a proxy that drains in a move. */
+export interface DrainingListeners {
   readonly revision: string;
-  readonly isGateway: boolean;
+  readonly context: string;
 }
 
-/** The proxies for which an EnvoyFilter extends the time. */
+/** The listeners for which an EnvoyFilter extends the time. */
 export interface DelayedClose {
   /** Undefined: all revisions. */
   readonly revision: string | undefined;
-  readonly forGateways: boolean;
-  readonly forSidecars: boolean;
+  /** `ANY` stands for all. */
+  readonly contexts: ReadonlySet<string>;
   readonly selectsPods: boolean;
 }
 
 const defaultMs = 1000;
 
-/** Patches with `match.proxy` do not count, because they are usually for one version. */
+export function listenersOf(pod: Pod, revision: string): readonly DrainingListeners[] {
+  const contexts = isGateway(pod) ? ['GATEWAY'] : ['SIDECAR_INBOUND', 'SIDECAR_OUTBOUND'];
+  return contexts.map((context) => ({ revision, context }));
+}
+
 export function delayedCloseOf(filter: JsonObject): DelayedClose {
   const spec = objectAt(filter, 'spec');
   const contexts = objectsAt(spec, 'configPatches')
-    .filter((patch) => extendsTime(patch) && !('proxy' in objectAt(patch, 'match')))
+    .filter((patch) => extendsTime(patch) && isForAllListeners(objectAt(patch, 'match')))
     .map((patch) => textAt(objectAt(patch, 'match'), 'context') ?? 'ANY');
   return {
     revision: textAt(objectAt(objectAt(filter, 'metadata'), 'labels'), revisionKey),
-    forGateways: contexts.some((each) => !each.startsWith('SIDECAR')),
-    forSidecars: contexts.some((each) => each !== 'GATEWAY'),
+    contexts: new Set(contexts),
     selectsPods: 'workloadSelector' in spec || 'targetRefs' in spec,
   };
 }
 
-export function delaysClose(filter: DelayedClose, { revision, isGateway }: DrainingProxy): boolean {
-  return (filter.revision ?? revision) === revision && (isGateway ? filter.forGateways : filter.forSidecars);
+export function delaysClose(filter: DelayedClose, { revision, context }: DrainingListeners): boolean {
+  return (filter.revision ?? revision) === revision && (filter.contexts.has('ANY') || filter.contexts.has(context));
+}
+
+/** Other fields limit a patch, for example to a version or a port. */
+function isForAllListeners(match: JsonObject): boolean {
+  const listener = objectAt(match, 'listener');
+  const keys = [match, listener, objectAt(listener, 'filterChain')].flatMap((each) => Object.keys(each));
+  return keys.every((key) => ['context', 'listener', 'filterChain', 'filter'].includes(key));
 }
 
 /** With 0, Envoy writes without a time limit. */

@@ -13,7 +13,13 @@ export {
 } from './buffers.ts';
 export { caServiceOf, serviceAt } from './ca-service.ts';
 export { deadlineRefusal } from './deadline.ts';
-export { type DelayedClose, type DrainingProxy, delayedCloseOf, delaysClose } from './delayed-close.ts';
+export {
+  type DelayedClose,
+  type DrainingListeners,
+  delayedCloseOf,
+  delaysClose,
+  listenersOf,
+} from './delayed-close.ts';
 export {
   asCreated,
   asNewPod,
