@@ -288,29 +288,21 @@ for (const [remutateAfterMs, kind, annotations] of [
 const withHbone = (pod: object): ReturnType<typeof injectedPod> =>
   JSON.parse(JSON.stringify(pod).replace('"env":[', '$&{"name":"ISTIO_META_ENABLE_HBONE","value":"true"},'));
 
-const [plain, next] = [injectedPod('a'), injectedPod('b')];
-const hbone = withHbone(plain);
-
-function avoiding(app: string) {
-  const terms = [{ labelSelector: { matchLabels: { app } } }];
-  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } };
-  return { ...plain, spec: { ...plain.spec, affinity } };
-}
-
-for (const [what, own, created, first, more, expected] of [
-  ['leaves HBONE', hbone, next, 'in-place', {}, 'replace'],
-  ['leaves HBONE, and has no Deployment,', hbone, next, 'in-place', { ownerReferences: [] }, 'in-place'],
-  ['keeps HBONE', hbone, withHbone(next), 'in-place', {}, 'in-place'],
-  ['avoids its replicas', avoiding('web'), next, 'replace', {}, 'in-place'],
-  ['avoids other pods', avoiding('db'), next, 'replace', {}, 'replace'],
-  ['avoids its replicas and leaves HBONE', withHbone(avoiding('web')), next, 'replace', {}, 'replace'],
+for (const [what, created, more, expected] of [
+  ['leaves HBONE', injectedPod('b'), {}, 'replace'],
+  ['leaves HBONE, and has no Deployment,', injectedPod('b'), { ownerReferences: [] }, 'in-place'],
+  ['keeps HBONE', withHbone(injectedPod('b')), {}, 'in-place'],
 ] as const)
   test(`a pod that ${what} goes back in the way ${expected}`, async () => {
     const { pod, context } = replaceable(created);
     const podHttp = () => Promise.resolve({ status: 503, body: '' });
     const both = { ...context, podHttp, readMetrics: async () => new Map() };
-    const ways = [first, first === 'replace' ? 'in-place' : 'replace'] as const;
-    const request = { namespace: 'shop', to: 'b', ways, isUrgent: true };
-    const choice = await chooseWay(both, { ...own, metadata: { ...pod.metadata, ...more } }, request);
+    const own = { ...withHbone(injectedPod('a')), metadata: { ...pod.metadata, ...more } };
+    const choice = await chooseWay(both, own, {
+      namespace: 'shop',
+      to: 'b',
+      ways: ['in-place', 'replace'],
+      isUrgent: true,
+    });
     assert.equal('because' in choice ? choice.because : choice.kind, expected);
   });

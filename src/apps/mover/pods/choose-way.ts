@@ -2,6 +2,7 @@
 import type { MoveResult } from '../../../core/progress/moves/index.ts';
 import { adviceToAdd, type Way } from '../../../core/rollout/fleet/index.ts';
 import {
+  dropsHbone,
   isPodReady,
   type Pod,
   proxyOf,
@@ -19,7 +20,6 @@ import { withWayOut } from '../refusals.ts';
 import { replaceRefusal, youngLabel } from '../replace-pod.ts';
 import { podReader, readReplicaRefusal } from '../replicas.ts';
 import { type MeshSource, readTrustRefusal } from '../trust-refusal.ts';
-import { mayFailInPlace, mayFailToReplace } from './doubtful-way.ts';
 
 export interface WayContext extends Access, MeshSource {
   readonly nowMs: () => number;
@@ -55,8 +55,7 @@ type Choice =
 export async function chooseWay(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
   const distrust = await readTrustRefusal(context, pod, request);
   if (distrust !== undefined) return refused(request.ways[0] ?? 'in-place', distrust);
-  const prefersInPlace = request.isUrgent === true && new Set(request.ways).size > 1 && mayFailToReplace(pod);
-  return await tryWays(context, pod, prefersInPlace ? { ...request, ways: ['in-place', 'replace'] } : request);
+  return await tryWays(context, pod, request);
 }
 
 async function tryWays(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
@@ -67,7 +66,7 @@ async function tryWays(context: WayContext, pod: Pod, request: Request): Promise
     return refused(way, { because: error.message, hint: 'repair that webhook' });
   });
   const isImpossible = first.kind === 'refused' || (way === 'replace' && first.kind === 'later');
-  const mayFail = first.kind === 'in-place' && mayFailInPlace(pod, first.move.injected);
+  const mayFail = first.kind === 'in-place' && dropsHbone(pod, first.move.injected);
   if (others.length === 0 || !(isImpossible || mayFail)) return first;
   const next = await tryWays(context, pod, { ...request, ways: others });
   if (next.kind !== 'refused') return next;

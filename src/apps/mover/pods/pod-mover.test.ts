@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Move } from '../../../core/progress/moves/index.ts';
+import type { Way } from '../../../core/rollout/fleet/index.ts';
 import { type Pod, recordOf } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
 import { revisionKey } from '../../../core/workload/index.ts';
@@ -9,9 +10,8 @@ import type { Faults } from '../testing/faults.ts';
 import { SimulatedPod } from '../testing/simulated-pod.ts';
 import { PodMover } from './pod-mover.ts';
 
-/** Stops an upgrade from `old` to `new` while it waits for a connection of the closed old proxy. */
-async function stoppedUpgrade(reason: Move['reason'] = 'upgrade', faults: Faults = {}) {
-  const pod = new SimulatedPod({ active: 1, ...faults });
+function moverOfPod(faults: Faults) {
+  const pod = new SimulatedPod(faults);
   const context = pod.context();
   const rights = { mayPatch: true, hasInjector: true, oldImage: 'proxyv2:old' };
   const send = async (request: ClusterRequest) => {
@@ -33,15 +33,22 @@ async function stoppedUpgrade(reason: Move['reason'] = 'upgrade', faults: Faults
   });
   const { name, uid } = pod.metadata as Move['pod'];
   const workload = { namespace: 'shop', kind: 'Pod', name, bucket: '', pods: new Map(), pod: { name, uid } };
+  const ways: Way[] = ['in-place'];
   const move = (changes: Pick<Move, 'to' | 'reason'> & Partial<Move>, onDraining = () => {}, signal = never) =>
     mover.move(
       { ...workload, from: 'old', beganMs: 0, ...changes },
-      { ways: ['in-place'], connectionsMs: 600_000, onDraining, signal },
+      { ways, connectionsMs: 600_000, onDraining, signal },
     );
+  return { pod, move, rights, ways };
+}
+
+/** Stops an upgrade from `old` to `new` while it waits for a connection of the closed old proxy. */
+async function stoppedUpgrade(reason: Move['reason'] = 'upgrade', faults: Faults = {}) {
+  const { pod, move, rights } = moverOfPod({ active: 1, ...faults });
   const stop = new AbortController();
   const upgrade = move({ to: 'new', reason }, () => stop.abort(new Error('stopped')), stop.signal);
   await assert.rejects(upgrade, /stopped/);
-  assert.ok(context.nowMs() < 60_000);
+  assert.ok(pod.context().nowMs() < 60_000);
   return { pod, move, rights };
 }
 
@@ -146,3 +153,16 @@ test('a hold leaves a pod that `fairway move` has finished meanwhile', async () 
   await move({ reason: 'interrupted', to: 'old', isRecalled: true });
   assert.deepEqual(await move({ reason: 'held', to: 'old' }), { kind: 'later', because: 'its move has ended' });
 });
+
+for (const [reason, way, isTried] of [
+  ['held', 'replace', true],
+  ['rollback', 'replace', true],
+  ['upgrade', 'replace', false],
+  ['held', 'in-place', false],
+] as const)
+  test(`with the second way ${way}, a failure in place ${isTried ? 'leads' : 'does not lead'} to replace: ${reason}`, async () => {
+    const { move, ways } = moverOfPod({ isRejected: true });
+    ways.push(way);
+    const result = await move({ reason, to: 'new' });
+    assert.deepEqual([result.kind, JSON.stringify(result).includes('; replace: only pods')], ['failed', isTried]);
+  });

@@ -33,6 +33,13 @@ interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'> {
   readonly signal: AbortSignal;
 }
 
+type Failure = Extract<MoveResult, { readonly remedy: string }>;
+
+interface PodToMove {
+  readonly client: PodClient;
+  readonly move: Move;
+}
+
 /** `fairway move` gets this time to start its bridge. Only a bridge shows how long ago the command began. */
 const bridgeStartMs = 10_000;
 
@@ -74,7 +81,20 @@ export class PodMover {
     if (move.reason === 'bridged' || move.reason === 'crashed') return await this.#resume(client, pod, move, options);
     const choice = await chooseWay(this.#context, pod, { ...move, ways, isUrgent: isUrgent(move) });
     if (choice.kind === 'replace') return await this.#replace(move, to, options);
-    return choice.kind === 'in-place' ? await this.#inPlaceOrFirst(client, choice.move, options) : choice;
+    if (choice.kind !== 'in-place') return choice;
+    const result = await this.#inPlaceOrFirst(client, choice.move, options);
+    return result.kind === 'failed' ? await this.#replaceAfter(result, { client, move }, options) : result;
+  }
+
+  /** Some failures, such as other DNS addresses, concern only moves in place. They must not block a rollback. */
+  async #replaceAfter(failure: Failure, { client, move }: PodToMove, options: MoveOptions): Promise<MoveResult> {
+    const isBack = isUrgent(move) || move.isBackward === true;
+    const pod = isBack && options.ways.includes('replace') ? await client.read() : undefined;
+    if (pod === undefined || isOver(pod) || pod.metadata.annotations?.[moverKey] !== undefined) return failure;
+    const choice = await chooseWay(this.#context, pod, { ...move, ways: ['replace'], isUrgent: isUrgent(move) });
+    const result = choice.kind === 'replace' ? await this.#replace(move, move.to, options) : choice;
+    if (result.kind === 'moved' || result === gone) return result;
+    return 'because' in result ? { ...failure, because: `${failure.because}; replace: ${result.because}` } : failure;
   }
 
   /** Finishes the move that the pod records, or takes it back. An upgrade to a third revision has to wait for its turn. */

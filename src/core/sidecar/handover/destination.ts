@@ -16,7 +16,7 @@ import { proxyDefaults } from '../mesh/index.ts';
 import { withoutInjectedProxy } from './injected-proxy.ts';
 import { type Container, type Pod, proxyName, proxyOf } from './pod.ts';
 import { addressKey, type Destination, recordKey, recordOf } from './record.ts';
-import { configOf, variableOf } from './variables.ts';
+import { configOf, isSwitchedOn, variableOf } from './variables.ts';
 
 /**
  * The pod as a new one, for a dry run.
@@ -124,6 +124,11 @@ export function incompatibility(pod: Pod, injected: Pod): string | undefined {
     return `the new revision has other root certificates (ConfigMap ${newRoots} instead of ${roots})`;
   if (rulesOf(pod) !== rulesOf(injected)) return 'the new revision redirects traffic by other rules';
   return olderAgent(own, next) ?? stricterAgent(own, next?.image ?? '');
+}
+
+/** Whether the pod accepts HBONE and a new pod would not. Callers continue to use it, so a move in place fails unless the new istiod supports it. */
+export function dropsHbone(pod: Pod, injected: Pod): boolean {
+  return isSwitchedOn(pod, 'ISTIO_META_ENABLE_HBONE') && !isSwitchedOn(injected, 'ISTIO_META_ENABLE_HBONE');
 }
 
 /** The dry run does not show this, because the first injector has replaced the annotation. */

@@ -24,6 +24,7 @@ export {
   asCreated,
   asNewPod,
   destinationOf,
+  dropsHbone,
   incompatibility,
   isFromSameRepository,
   noInjector,
@@ -145,4 +146,3 @@ export { type Began, type Step, stepKey } from './step.ts';
 export { readyOrStuck, type StuckPods, stuckObstacle } from './stuck-pods.ts';
 export { trialMarks } from './trial.ts';
 export { trackUnlisted, type Unlisted } from './unlisted.ts';
-export { isSwitchedOn } from './variables.ts';
