@@ -306,3 +306,21 @@ for (const [what, created, more, expected] of [
     });
     assert.equal('because' in choice ? choice.because : choice.kind, expected);
   });
+
+test('a pod that leaves HBONE waits for replace while its Deployment is not stable', async () => {
+  const { pod, context } = replaceable(injectedPod('b'));
+  const send = async (request: ClusterRequest) =>
+    request.path.includes('/pods?labelSelector')
+      ? { status: 200, body: { items: [] } }
+      : await context.cluster.send(request);
+  const podHttp = () => Promise.resolve({ status: 503, body: '' });
+  const both = { ...context, cluster: { ...context.cluster, send }, podHttp, readMetrics: async () => new Map() };
+  const own = { ...withHbone(injectedPod('a')), metadata: pod.metadata };
+  const choice = await chooseWay(both, own, {
+    namespace: 'shop',
+    to: 'b',
+    ways: ['in-place', 'replace'],
+    isUrgent: true,
+  });
+  assert.partialDeepStrictEqual(choice, { kind: 'refused', way: 'replace' });
+});

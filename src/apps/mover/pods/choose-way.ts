@@ -1,5 +1,6 @@
 // Finds the first way in which a pod can move. It changes nothing.
 import type { MoveResult } from '../../../core/progress/moves/index.ts';
+import { isStateRefusal } from '../../../core/progress/replace/index.ts';
 import { adviceToAdd, type Way } from '../../../core/rollout/fleet/index.ts';
 import {
   dropsHbone,
@@ -69,7 +70,7 @@ async function tryWays(context: WayContext, pod: Pod, request: Request): Promise
   const mayFail = first.kind === 'in-place' && dropsHbone(pod, first.move.injected);
   if (others.length === 0 || !(isImpossible || mayFail)) return first;
   const next = await tryWays(context, pod, { ...request, ways: others });
-  if (next.kind !== 'refused') return next;
+  if (next.kind !== 'refused' || (mayFail && isStateRefusal(next))) return next;
   if (first.kind !== 'refused') return first;
   // A remedy must not advise to add the way that has just been refused.
   const remedy = first.remedy.replace(adviceToAdd[next.way], '');

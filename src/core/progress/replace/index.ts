@@ -11,6 +11,7 @@ export {
   claimsOf,
   dependsOnHash,
   evictsUnready,
+  isStateRefusal,
   newPodOf,
   notDeployment,
   selectingRefusal,
