@@ -57,6 +57,8 @@ interface Wanted {
   readonly to: string;
   /** Krispr keeps the label of a workload that was deployed less than `remutateAfterMs` before `nowMs`. */
   readonly young?: { readonly remutateAfterMs: number; readonly nowMs: number } | undefined;
+  /** Check as if Krispr gave new pods that revision. */
+  readonly assumesEdit?: boolean;
   /** A further check of the pod that a dry run has created. */
   readonly checkNewPod?: (pod: Pod) => Promise<Refusal | undefined>;
 }
@@ -143,11 +145,11 @@ async function refusalOf(cluster: Cluster, observed: Observed, wanted: Wanted): 
 async function newPodRefusal(
   cluster: Cluster,
   { pod: old, set, replicas }: Observed,
-  { namespace, to, young, checkNewPod }: Wanted,
+  { namespace, to, young, checkNewPod, assumesEdit }: Wanted,
 ): Promise<Refusal | undefined> {
   const path = `/api/v1/namespaces/${namespace}/pods?dryRun=All`;
   try {
-    const pod = await sendTo<Pod>(cluster, { method: 'POST', path, body: newPodOf(set) });
+    const pod = await sendTo<Pod>(cluster, { method: 'POST', path, body: newPodOf(set, assumesEdit ? to : undefined) });
     const revision = pod && proxyRevision(pod.metadata);
     if (pod === undefined || revision === undefined)
       return { because: 'a new pod would get no proxy', hint: '`fairway doctor` lists the injectors' };

@@ -67,10 +67,25 @@ async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]
   if (pod === undefined) return 'none: it has ended';
   if (pod.metadata.annotations?.[replacedKey] !== undefined) return 'replace: has begun';
   const hasBegun = reason === 'bridged' || reason === 'crashed';
-  const request = { ...pending, isUrgent: isUrgent(pending), hasBegun };
-  const choice = await chooseWay(context, pod, { ...request, ways: hasBegun ? ['in-place'] : ways });
-  if ('because' in choice) return `${choice.kind === 'later' ? 'later' : 'none'}: ${choice.because}`;
-  return choice.kind === 'replace' ? describeReplace(pod) : choice.kind;
+  const request = {
+    ...pending,
+    isUrgent: isUrgent(pending),
+    hasBegun,
+    ways: hasBegun ? (['in-place'] as const) : ways,
+  };
+  return await describeWay(context, pod, request);
+}
+
+/** The edit of a dry run may not have reached Krispr yet. Until then, `replace` is refused. */
+async function describeWay(context: WayContext, pod: Pod, request: Parameters<typeof chooseWay>[2]): Promise<string> {
+  const choice = await chooseWay(context, pod, request);
+  if (choice.kind === 'replace') return describeReplace(pod);
+  const present =
+    'because' in choice ? `${choice.kind === 'later' ? 'later' : 'none'}: ${choice.because}` : choice.kind;
+  if (!request.ways.includes('replace')) return present;
+  const after = await chooseWay(context, pod, { ...request, assumesEdit: true });
+  if (after.kind !== 'replace') return present;
+  return `${describeReplace(pod)}, once new pods get ${request.to}; until then ${present}`;
 }
 
 /** One tenant's objects can make its reads fail. The mover then tries again, and moves the other workloads. */

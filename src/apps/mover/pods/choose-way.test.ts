@@ -324,3 +324,15 @@ test('a pod that leaves HBONE waits for replace while its Deployment is not stab
   });
   assert.partialDeepStrictEqual(choice, { kind: 'refused', way: 'replace' });
 });
+
+test('a dry run can check replace before Krispr has read the edit', async () => {
+  const { pod, context } = replaceable(injected('a', '1.25.2'));
+  const send = async (request: ClusterRequest) =>
+    request.method === 'POST' && /"istio.io\/rev":"b".*moved-proxy/.test(JSON.stringify(request.body))
+      ? { status: 200, body: injected('b', '1.26.0') }
+      : await context.cluster.send(request);
+  const own = { ...context, cluster: { ...context.cluster, send } };
+  const choose = (assumesEdit: boolean) =>
+    chooseWay(own, pod, { namespace: 'shop', to: 'b', ways: ['replace'], assumesEdit });
+  assert.deepEqual([(await choose(false)).kind, (await choose(true)).kind], ['refused', 'replace']);
+});

@@ -46,6 +46,8 @@ interface Request {
   readonly hasBegun?: boolean;
   /** See `Wanted`. Default: true. */
   readonly mayRenew?: boolean;
+  /** For dry runs: check `replace` as if Krispr gave new pods the revision. */
+  readonly assumesEdit?: boolean;
 }
 
 type Choice =

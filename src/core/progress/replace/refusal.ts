@@ -1,8 +1,15 @@
 // Why a pod cannot be replaced before it is evicted.
 import { adviceToAdd } from '../../rollout/fleet/index.ts';
-import { isDeleted, isPodReady, type Pod, type Refusal } from '../../sidecar/handover/index.ts';
+import { isDeleted, isPodReady, type Pod, type Refusal, recordKey } from '../../sidecar/handover/index.ts';
 import { asList, isObject, type JsonObject, nameOf, objectAt, objectsAt, textAt } from '../../std/json.ts';
-import { isFinished, type Labels, selectorsByLabel, selects, workloadSelector } from '../../workload/index.ts';
+import {
+  isFinished,
+  type Labels,
+  revisionKey,
+  selectorsByLabel,
+  selects,
+  workloadSelector,
+} from '../../workload/index.ts';
 import { countOthers, type Deployment, type Observed, type ReplicaSet, setsOf } from './observed.ts';
 import { hashKey, isRecordable } from './record.ts';
 
@@ -164,9 +171,13 @@ function titleOf(object: JsonObject): string {
   return `${textAt(object, 'kind')} ${nameOf(objectAt(object, 'metadata'))}`;
 }
 
-/** The pod that the ReplicaSet would create. Krispr finds the age of the last deploy through its owner. */
-export function newPodOf({ metadata: { name, uid }, spec: { template } }: ReplicaSet): object {
-  const { labels, annotations } = template.metadata;
+/**
+ * The pod that the ReplicaSet would create. Krispr finds the age of the last deploy through its owner.
+ * @param revision the pod gets this label, and an annotation with which Krispr does not review it
+ */
+export function newPodOf({ metadata: { name, uid }, spec: { template } }: ReplicaSet, revision?: string): object {
+  const labels = { ...template.metadata.labels, ...(revision && { [revisionKey]: revision }) };
+  const annotations = { ...template.metadata.annotations, ...(revision && { [recordKey]: '{}' }) };
   const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name, uid, controller: true }];
   const metadata = { generateName: `${name}-`, labels, annotations, ownerReferences };
   return { apiVersion: 'v1', kind: 'Pod', metadata, spec: template.spec };
