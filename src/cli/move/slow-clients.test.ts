@@ -27,6 +27,7 @@ const rows: readonly (readonly [what: string, filter: Filter, warned: readonly s
   ['all sidecars, while gateways move', { match: { context: 'SIDECAR_INBOUND' }, isGateway: true }, ['a']],
   ['one version', { match: { proxy: { proxyVersion: '^1\\.20' } } }, ['a']],
   ['one revision', { labels: { 'istio.io/rev': 'new' } }, ['a']],
+  ['a deeply nested value', { config: JSON.parse(`${'{"a":'.repeat(20_000)}1${'}'.repeat(20_000)}`) }, ['a']],
   ['a shorter time', { config: { delayed_close_timeout: '0.1s' } }, ['a']],
   ['no time limit', { config: { delayed_close_timeout: '0s' } }, []],
 ];

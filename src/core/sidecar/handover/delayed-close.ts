@@ -52,7 +52,9 @@ function isForAllListeners(match: JsonObject): boolean {
 
 /** With 0, Envoy writes without a time limit. */
 function extendsTime(patch: JsonObject): boolean {
-  const [, time = ''] = /"delayed_?close_?timeout":"([^"]*)"/i.exec(JSON.stringify(patch)) ?? [];
+  const value = objectAt(objectAt(patch, 'patch'), 'value');
+  const config = { ...objectAt(value, 'typed_config'), ...objectAt(value, 'typedConfig') };
+  const time = textAt(config, 'delayed_close_timeout') ?? textAt(config, 'delayedCloseTimeout') ?? '';
   const ms = parseDurationMs(time) ?? defaultMs;
   return ms === 0 || ms > defaultMs;
 }
