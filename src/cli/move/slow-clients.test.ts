@@ -29,7 +29,7 @@ const rows: readonly (readonly [what: string, filter: Filter, warned: readonly s
   ['one revision', { labels: { 'istio.io/rev': 'new' } }, ['a']],
   ['a deeply nested value', { config: JSON.parse(`${'{"a":'.repeat(20_000)}1${'}'.repeat(20_000)}`) }, ['a']],
   ['a shorter time', { config: { delayed_close_timeout: '0.1s' } }, ['a']],
-  ['no time limit', { config: { delayed_close_timeout: '0s' } }, []],
+  ['no delay', { config: { delayed_close_timeout: '0s' } }, ['a']],
 ];
 
 function proxiesOf(isGateway = false) {

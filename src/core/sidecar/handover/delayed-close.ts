@@ -50,11 +50,10 @@ function isForAllListeners(match: JsonObject): boolean {
   return keys.every((key) => ['context', 'listener', 'filterChain', 'filter'].includes(key));
 }
 
-/** With 0, Envoy writes without a time limit. */
+/** 0 does not: Envoy then closes the socket after its last write, which has cut HTTP/2 downloads in tests. */
 function extendsTime(patch: JsonObject): boolean {
   const value = objectAt(objectAt(patch, 'patch'), 'value');
   const config = { ...objectAt(value, 'typed_config'), ...objectAt(value, 'typedConfig') };
   const time = textAt(config, 'delayed_close_timeout') ?? textAt(config, 'delayedCloseTimeout') ?? '';
-  const ms = parseDurationMs(time) ?? defaultMs;
-  return ms === 0 || ms > defaultMs;
+  return (parseDurationMs(time) ?? 0) > defaultMs;
 }
