@@ -57,7 +57,7 @@ interface Wanted {
   readonly to: string;
   /** Krispr keeps the label of a workload that was deployed less than `remutateAfterMs` before `nowMs`. */
   readonly young?: { readonly remutateAfterMs: number; readonly nowMs: number } | undefined;
-  /** Check as if Krispr gave new pods that revision. */
+  /** Check as if Krispr gave new pods the revision `to`. */
   readonly assumesEdit?: boolean;
   /** A further check of the pod that a dry run has created. */
   readonly checkNewPod?: (pod: Pod) => Promise<Refusal | undefined>;

@@ -8,7 +8,7 @@ import { isFailure, isMeshPaused, type Stop } from '../../core/progress/index.ts
 import { forecastMoves, isUrgent, type MoveRules, type Pending, stopKey } from '../../core/progress/moves/index.ts';
 import type { Way } from '../../core/rollout/fleet/index.ts';
 import { workloadKey } from '../../core/rollout/inventory/index.ts';
-import { type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
+import { dropsHbone, type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { replacedKey } from '../../core/workload/index.ts';
@@ -82,10 +82,12 @@ async function describeWay(context: WayContext, pod: Pod, request: Parameters<ty
   if (choice.kind === 'replace') return describeReplace(pod);
   const present =
     'because' in choice ? `${choice.kind === 'later' ? 'later' : 'none'}: ${choice.because}` : choice.kind;
-  if (!request.ways.includes('replace')) return present;
+  const isSettled =
+    choice.kind === 'in-place' && request.ways[0] === 'in-place' && !dropsHbone(pod, choice.move.injected);
+  if (isSettled || !request.ways.includes('replace')) return present;
   const after = await chooseWay(context, pod, { ...request, assumesEdit: true });
   if (after.kind !== 'replace') return present;
-  return `${describeReplace(pod)}, once new pods get ${request.to}; until then ${present}`;
+  return `${present}; once new pods get ${request.to}: ${describeReplace(pod)}`;
 }
 
 /** One tenant's objects can make its reads fail. The mover then tries again, and moves the other workloads. */

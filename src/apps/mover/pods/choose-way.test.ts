@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectingOf } from '../../../core/admission/injectors/index.ts';
+import type { Move } from '../../../core/progress/moves/index.ts';
 import { example, labels, podOf } from '../../../core/progress/replace/testing/example.ts';
 import { movedMetadata } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
 import { textMap } from '../../../core/workload/index.ts';
 import type { ClusterRequest } from '../../../ports/cluster.ts';
 import { chooseWay, type WayContext } from './choose-way.ts';
+import { SecondWay } from './second-way.ts';
 
 const rev = (label: string) => ({ 'istio.io/rev': label });
 const named = (apiVersion: string, kind: string, own = {}) => ({
@@ -307,22 +309,35 @@ for (const [what, created, more, expected] of [
     assert.equal('because' in choice ? choice.because : choice.kind, expected);
   });
 
-test('a pod that leaves HBONE waits for replace while its Deployment is not stable', async () => {
-  const { pod, context } = replaceable(injectedPod('b'));
+test('after a failure in place, a hold waits ten minutes for a Deployment that lacks pods', async () => {
+  const { pod, context } = replaceable(injected('b', '1.26.0'));
+  const state = { nowMs: 0, hasPods: false };
   const send = async (request: ClusterRequest) =>
-    request.path.includes('/pods?labelSelector')
+    request.path.includes('/pods?labelSelector') && !state.hasPods
       ? { status: 200, body: { items: [] } }
       : await context.cluster.send(request);
-  const podHttp = () => Promise.resolve({ status: 503, body: '' });
-  const both = { ...context, cluster: { ...context.cluster, send }, podHttp, readMetrics: async () => new Map() };
-  const own = { ...withHbone(injectedPod('a')), metadata: pod.metadata };
-  const choice = await chooseWay(both, own, {
-    namespace: 'shop',
-    to: 'b',
-    ways: ['in-place', 'replace'],
-    isUrgent: true,
-  });
-  assert.partialDeepStrictEqual(choice, { kind: 'refused', way: 'replace' });
+  const way = new SecondWay({ ...context, cluster: { ...context.cluster, send }, nowMs: () => state.nowMs });
+  const move = { namespace: 'shop', kind: 'Deployment', name: 'web', to: 'b', reason: 'held' } as Move;
+  const failure = { kind: 'failed', way: 'in-place', because: 'x', remedy: '' } as const;
+  const at = async (nowMs: number, hasPods = false) => {
+    Object.assign(state, { nowMs, hasPods });
+    return [(await way.obstacle(pod, move, failure))?.kind, way.earlierFailure(move)];
+  };
+  assert.deepEqual(
+    [await at(0), await at(599_000), await at(600_000)],
+    [
+      ['refused', failure],
+      ['refused', failure],
+      ['failed', undefined],
+    ],
+  );
+  assert.deepEqual(
+    [await at(0), await at(1000, true)],
+    [
+      ['refused', failure],
+      [undefined, undefined],
+    ],
+  );
 });
 
 test('a dry run can check replace before Krispr has read the edit', async () => {

@@ -1,6 +1,5 @@
 // Finds the first way in which a pod can move. It changes nothing.
 import type { MoveResult } from '../../../core/progress/moves/index.ts';
-import { isStateRefusal } from '../../../core/progress/replace/index.ts';
 import { adviceToAdd, type Way } from '../../../core/rollout/fleet/index.ts';
 import {
   dropsHbone,
@@ -69,10 +68,10 @@ async function tryWays(context: WayContext, pod: Pod, request: Request): Promise
     return refused(way, { because: error.message, hint: 'repair that webhook' });
   });
   const isImpossible = first.kind === 'refused' || (way === 'replace' && first.kind === 'later');
-  const mayFail = first.kind === 'in-place' && dropsHbone(pod, first.move.injected);
-  if (others.length === 0 || !(isImpossible || mayFail)) return first;
+  const mayFail = (choice: Choice): boolean => choice.kind === 'in-place' && dropsHbone(pod, choice.move.injected);
+  if (others.length === 0 || !(isImpossible || mayFail(first))) return first;
   const next = await tryWays(context, pod, { ...request, ways: others });
-  if (next.kind !== 'refused' || (mayFail && isStateRefusal(next))) return next;
+  if (next.kind !== 'refused') return first.kind === 'later' && mayFail(next) ? first : next;
   if (first.kind !== 'refused') return first;
   // A remedy must not advise to add the way that has just been refused.
   const remedy = first.remedy.replace(adviceToAdd[next.way], '');

@@ -23,6 +23,7 @@ import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
 import { chooseWay, isWebhookDown, refused, type WayContext } from './choose-way.ts';
 import { failed, gone, resultOf } from './result.ts';
+import { type Failure, hasSecondWay, SecondWay } from './second-way.ts';
 
 export type PodMoverContext = WayContext & Pick<MoveContext, 'sleep'>;
 
@@ -33,24 +34,19 @@ interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'> {
   readonly signal: AbortSignal;
 }
 
-type Failure = Extract<MoveResult, { readonly remedy: string }>;
-
-interface PodToMove {
-  readonly client: PodClient;
-  readonly move: Move;
-}
-
 /** `fairway move` gets this time to start its bridge. Only a bridge shows how long ago the command began. */
 const bridgeStartMs = 10_000;
 
 export class PodMover {
   readonly #context: PodMoverContext;
+  readonly #secondWay: SecondWay;
   readonly #shared = { proven: new ProvenProxies(), starts: new StartLimit() };
   /** For the namespaces in which pods are moving. */
   readonly #gates = new Map<string, { readonly gate: RestartGate; users: number }>();
 
   constructor(context: PodMoverContext) {
     this.#context = context;
+    this.#secondWay = new SecondWay(context);
   }
 
   /** @throws if the cluster does not answer or the signal aborts; another call continues */
@@ -64,7 +60,6 @@ export class PodMover {
   }
 
   async #move(move: Move, options: MoveOptions): Promise<MoveResult> {
-    const { ways } = options;
     const { namespace, to } = move;
     const client = new PodClient(this.#context, { namespace, ...move.pod });
     const isOfCommand = move.from === to && (move.reason === 'held' || move.reason === 'rollback');
@@ -79,22 +74,30 @@ export class PodMover {
     const because = busyBecause(pod, this.#context.nowMs(), isUrgent(move) ? to : undefined);
     if (because !== undefined) return { kind: 'later', because };
     if (move.reason === 'bridged' || move.reason === 'crashed') return await this.#resume(client, pod, move, options);
-    const choice = await chooseWay(this.#context, pod, { ...move, ways, isUrgent: isUrgent(move) });
-    if (choice.kind === 'replace') return await this.#replace(move, to, options);
-    if (choice.kind !== 'in-place') return choice;
-    const result = await this.#inPlaceOrFirst(client, choice.move, options);
-    return result.kind === 'failed' ? await this.#replaceAfter(result, { client, move }, options) : result;
+    return await this.#begin(client, pod, move, options);
   }
 
-  /** Some failures, such as other DNS addresses, concern only moves in place. They must not block a rollback. */
-  async #replaceAfter(failure: Failure, { client, move }: PodToMove, options: MoveOptions): Promise<MoveResult> {
-    const isBack = isUrgent(move) || move.isBackward === true;
-    const pod = isBack && options.ways.includes('replace') ? await client.read() : undefined;
-    if (pod === undefined || isOver(pod) || pod.metadata.annotations?.[moverKey] !== undefined) return failure;
-    const choice = await chooseWay(this.#context, pod, { ...move, ways: ['replace'], isUrgent: isUrgent(move) });
-    const result = choice.kind === 'replace' ? await this.#replace(move, move.to, options) : choice;
-    if (result.kind === 'moved' || result === gone) return result;
-    return 'because' in result ? { ...failure, because: `${failure.because}; replace: ${result.because}` } : failure;
+  async #begin(client: PodClient, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
+    const { ways } = options;
+    const earlier = hasSecondWay(move, ways) ? this.#secondWay.earlierFailure(move) : undefined;
+    if (earlier !== undefined) return await this.#replaceAfter(earlier, pod, move, options);
+    const choice = await chooseWay(this.#context, pod, { ...move, ways, isUrgent: isUrgent(move) });
+    if (choice.kind === 'replace') return await this.#replace(move, move.to, options);
+    if (choice.kind !== 'in-place') return choice;
+    const result = await this.#inPlaceOrFirst(client, choice.move, options);
+    if (result.kind !== 'failed' || !hasSecondWay(move, ways)) return result;
+    const after = await client.read();
+    if (after === undefined || isOver(after) || after.metadata.annotations?.[moverKey] !== undefined) return result;
+    return await this.#replaceAfter(result, after, move, options);
+  }
+
+  async #replaceAfter(failure: Failure, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
+    const obstacle = await this.#secondWay.obstacle(pod, move, failure);
+    if (obstacle !== undefined) return obstacle;
+    options.signal.throwIfAborted();
+    const result = await this.#replace(move, move.to, options);
+    if (result.kind === 'moved' || result.kind === 'later') return result;
+    return { ...failure, because: `${failure.because}; replace: ${result.because}` };
   }
 
   /** Finishes the move that the pod records, or takes it back. An upgrade to a third revision has to wait for its turn. */

@@ -173,7 +173,7 @@ function titleOf(object: JsonObject): string {
 
 /**
  * The pod that the ReplicaSet would create. Krispr finds the age of the last deploy through its owner.
- * @param revision the pod gets this label, and an annotation with which Krispr does not review it
+ * @param revision the pod gets this label, and an annotation that makes Krispr skip it
  */
 export function newPodOf({ metadata: { name, uid }, spec: { template } }: ReplicaSet, revision?: string): object {
   const labels = { ...template.metadata.labels, ...(revision && { [revisionKey]: revision }) };

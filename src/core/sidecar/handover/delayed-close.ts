@@ -50,7 +50,7 @@ function isForAllListeners(match: JsonObject): boolean {
   return keys.every((key) => ['context', 'listener', 'filterChain', 'filter'].includes(key));
 }
 
-/** 0 does not: Envoy then closes the socket after its last write, which has cut HTTP/2 downloads in tests. */
+/** A value of 0 does not count. Envoy then closes the socket after its last write, which has cut HTTP/2 downloads in tests. */
 function extendsTime(patch: JsonObject): boolean {
   const value = objectAt(objectAt(patch, 'patch'), 'value');
   const config = { ...objectAt(value, 'typed_config'), ...objectAt(value, 'typedConfig') };

@@ -1,0 +1,54 @@
+// Tries `replace` after a hold or a rollback has failed in place. Some failures, such as other DNS addresses, concern only that way.
+import { isUrgent, type Move, type MoveResult } from '../../../core/progress/moves/index.ts';
+import { isStateRefusal } from '../../../core/progress/replace/index.ts';
+import type { Way } from '../../../core/rollout/fleet/index.ts';
+import { workloadKey } from '../../../core/rollout/inventory/index.ts';
+import type { Pod } from '../../../core/sidecar/handover/index.ts';
+import { TransientError, UsageError } from '../../../core/std/errors.ts';
+import { chooseWay, refused, type WayContext } from './choose-way.ts';
+
+export type Failure = Extract<MoveResult, { readonly remedy: string }>;
+
+/** How long a workload waits for a Deployment that scales or rolls out. */
+const waitMs = 600_000;
+
+export function hasSecondWay(move: Move, ways: readonly Way[]): boolean {
+  return ways.includes('replace') && (isUrgent(move) || move.isBackward === true);
+}
+
+export class SecondWay {
+  readonly #context: WayContext;
+  /** By workload and revision. These workloads must not repeat their move in place, because each failure can lose connections. */
+  readonly #waiting = new Map<string, { readonly failure: Failure; readonly untilMs: number }>();
+
+  constructor(context: WayContext) {
+    this.#context = context;
+  }
+
+  /** The failure of a workload that waits for `replace`. */
+  earlierFailure(move: Move): Failure | undefined {
+    return this.#waiting.get(keyOf(move))?.failure;
+  }
+
+  /** Undefined if the pod can be replaced now. Otherwise a refusal while the workload waits, or the failure. */
+  async obstacle(pod: Pod, move: Move, failure: Failure): Promise<MoveResult | undefined> {
+    const { nowMs } = this.#context;
+    const { untilMs = nowMs() + waitMs } = this.#waiting.get(keyOf(move)) ?? {};
+    const request = { ...move, ways: ['replace'], isUrgent: isUrgent(move) } as const;
+    const choice = await chooseWay(this.#context, pod, request).catch(refuseAfterError);
+    this.#waiting.delete(keyOf(move));
+    if (!('because' in choice)) return undefined;
+    const because = `${failure.because}; replace: ${choice.because}`;
+    if (!isStateRefusal(choice) || nowMs() >= untilMs) return { ...failure, because };
+    this.#waiting.set(keyOf(move), { failure, untilMs });
+    return { ...choice, because };
+  }
+}
+
+const keyOf = (move: Move): string => `${workloadKey(move)} ${move.to}`;
+
+function refuseAfterError(error: unknown): Failure {
+  if (error instanceof TransientError || error instanceof UsageError)
+    return refused('replace', { because: error.message });
+  throw error;
+}
