@@ -206,3 +206,20 @@ test('a pod that accepts HBONE must continue to, but its successor need not', as
   assert.equal(await findInPlaceDefect({ old: fresh, fresh: old }), undefined);
   assert.equal(await findDefect({ old, fresh }), undefined);
 });
+
+for (const [secret, isDefect] of [
+  ['default', false],
+  ['kubernetes://shop', true],
+] as const)
+  test(`if servers use the secret ${secret}, fewer uses of a certificate are ${isDefect ? 'a' : 'no'} defect`, async () => {
+    const server = `"@type": "tls.v3.DownstreamTlsContext",\n"name": "${secret}",\n`;
+    const proxyWith =
+      (uses: number): ReadAdmin =>
+      async (path, onLines) => {
+        if (path === '/certs') onLines('"cert_chain": [\n"dns": "shop.example"\n'.repeat(uses));
+        if (path.includes('dynamic_active_secrets')) onLines('   "name": "file-cert:client",\n');
+        if (path.endsWith('resource=dynamic_listeners')) onLines(server.repeat(2));
+      };
+    const defect = await findDefect({ old: proxyWith(2), fresh: proxyWith(1) });
+    assert.equal(defect?.includes('certificate of a server') === true, isDefect);
+  });

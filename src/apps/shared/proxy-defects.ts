@@ -151,7 +151,10 @@ async function findUnusableSecret({ old, fresh, mayLoseHosts }: Proxies): Promis
 async function findSharedHost({ old, fresh }: Proxies): Promise<string | undefined> {
   const { servers, hosts } = await countCertificates(fresh);
   let configured = 0;
-  await scan(fresh, [listeners, /\.(DownstreamTlsContext)"/g], () => configured++);
+  // Servers with the mesh's certificate have no DNS name. If they counted, a client certificate in fewer clusters would look like a loss.
+  await scan(fresh, [listeners, /(\.DownstreamTlsContext|"name": "default)"/g], (text) => {
+    configured += text.endsWith('default') ? -1 : 1;
+  });
   // A server that was removed keeps its certificate while it drains.
   if (configured <= servers || (await has(old, queries.draining))) return undefined;
   const before = await countCertificates(old);
