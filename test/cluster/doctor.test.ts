@@ -271,7 +271,8 @@ test('namespaces with overriding or contradicting labels, and workloads that kee
     'workload-stuck shop/StatefulSet/hand',
   ]);
   kubectl(['-n', 'shop', 'delete', 'statefulset/hand', 'deployment/only', 'pdb/only']);
-  kubectl(['delete', 'namespace', 'shadow', 'odd', 'contrary', '--wait=false']);
+  // A later test compares the policy's tables with the namespaces, so these must be gone by then.
+  kubectl(['delete', 'namespace', 'shadow', 'odd', 'contrary']);
 });
 
 test('an injector that selects the control plane, and missing or expired caBundles, are findings', async () => {
