@@ -42,7 +42,7 @@ export class TrafficWatch {
   readonly #nowMs: () => number;
   /** The requests of closed proxies, and since when their number is the same. */
   readonly #requests = new Map<string, { readonly total: number; readonly sinceMs: number }>();
-  /** When a request of closed proxies was last seen. */
+  /** When each closed proxy last had an active request. */
   readonly #busyMs = new Map<string, number>();
   /** The buffers of closed proxies, since their last request has ended. */
   readonly #buffers = new Map<string, Buffers>();

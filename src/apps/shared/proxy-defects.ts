@@ -151,7 +151,8 @@ async function findUnusableSecret({ old, fresh, mayLoseHosts }: Proxies): Promis
 async function findSharedHost({ old, fresh }: Proxies): Promise<string | undefined> {
   const { servers, hosts } = await countCertificates(fresh);
   let configured = 0;
-  // Servers with the mesh's certificate have no DNS name. If they counted, a client certificate in fewer clusters would look like a loss.
+  // Subtracts the servers with the mesh's certificate (`default`), because it has no DNS name and `servers` omits them.
+  // Otherwise the counts below would be compared in every sidecar, and they include the client certificates of clusters.
   await scan(fresh, [listeners, /(\.DownstreamTlsContext|"name": "default)"/g], (text) => {
     configured += text.endsWith('default') ? -1 : 1;
   });

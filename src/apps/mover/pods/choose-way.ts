@@ -71,6 +71,7 @@ async function tryWays(context: WayContext, pod: Pod, request: Request): Promise
   const mayFail = (choice: Choice): boolean => choice.kind === 'in-place' && dropsHbone(pod, choice.move.injected);
   if (others.length === 0 || !(isImpossible || mayFail(first))) return first;
   const next = await tryWays(context, pod, { ...request, ways: others });
+  // Waiting for `replace` is better than a move in place that will probably fail.
   if (next.kind !== 'refused') return first.kind === 'later' && mayFail(next) ? first : next;
   if (first.kind !== 'refused') return first;
   // A remedy must not advise to add the way that has just been refused.

@@ -23,7 +23,7 @@ import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
 import { chooseWay, isWebhookDown, refused, type WayContext } from './choose-way.ts';
 import { failed, gone, resultOf } from './result.ts';
-import { type Failure, hasSecondWay, SecondWay } from './second-way.ts';
+import { type Failure, hasSecondWay, SecondWay, withSecondReason } from './second-way.ts';
 
 export type PodMoverContext = WayContext & Pick<MoveContext, 'sleep'>;
 
@@ -97,7 +97,7 @@ export class PodMover {
     options.signal.throwIfAborted();
     const result = await this.#replace(move, move.to, options);
     if (result.kind === 'moved' || result.kind === 'later') return result;
-    return { ...failure, because: `${failure.because}; replace: ${result.because}` };
+    return withSecondReason(failure, result.because);
   }
 
   /** Finishes the move that the pod records, or takes it back. An upgrade to a third revision has to wait for its turn. */

@@ -1,4 +1,4 @@
-// Tries `replace` after a hold or a rollback has failed in place. Some failures, such as other DNS addresses, concern only that way.
+// Tries `replace` after a hold or a rollback has failed in place. Some failures happen only in place, for example if the two revisions have different DNS addresses.
 import { isUrgent, type Move, type MoveResult } from '../../../core/progress/moves/index.ts';
 import { isStateRefusal } from '../../../core/progress/replace/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
@@ -38,11 +38,16 @@ export class SecondWay {
     const choice = await chooseWay(this.#context, pod, request).catch(refuseAfterError);
     this.#waiting.delete(keyOf(move));
     if (!('because' in choice)) return undefined;
-    const because = `${failure.because}; replace: ${choice.because}`;
-    if (!isStateRefusal(choice) || nowMs() >= untilMs) return { ...failure, because };
+    const both = withSecondReason(failure, choice.because);
+    if (!isStateRefusal(choice) || nowMs() >= untilMs) return both;
     this.#waiting.set(keyOf(move), { failure, untilMs });
-    return { ...choice, because };
+    return { ...choice, because: both.because };
   }
+}
+
+/** Adds why `replace` has not moved the pod either. */
+export function withSecondReason(failure: Failure, because: string): Failure {
+  return { ...failure, because: `${failure.because}; replace: ${because}` };
 }
 
 const keyOf = (move: Move): string => `${workloadKey(move)} ${move.to}`;

@@ -30,7 +30,7 @@ export async function publishArtifacts(files: readonly string[], flags: PublishF
   const replaced = added.find(({ target }) => published[target.path] !== undefined);
   if (replaced !== undefined && flags.replace !== true)
     throw new UsageError(`${repository.store.name} already has another ${replaced.target.path}`, {
-      hint: 'use a new revision name for a new version; machines that have this one keep it, also as their previous revision, and --replace reaches only the others',
+      hint: 'give a new version a new revision name; --replace affects only machines that do not have the old artifact on their disk',
     });
   for (const each of found) await (added.includes(each) ? upload : repair)(repository.store, each, io);
   await sign(repository, Object.fromEntries(added.map(({ target }) => [target.path, target])), io.nowMs());

@@ -5,7 +5,7 @@ import { type JsonObject, objectAt, objectsAt, textAt } from '../../std/json.ts'
 import { revisionKey } from '../../workload/index.ts';
 import { isGateway, type Pod } from './pod.ts';
 
-/** The listeners of one context, in a proxy that drains in a move. */
+/** The listeners of a proxy that drains in a move. `context` is that of an EnvoyFilter, such as `SIDECAR_INBOUND`. */
 export interface DrainingListeners {
   readonly revision: string;
   readonly context: string;

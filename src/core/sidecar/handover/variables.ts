@@ -4,7 +4,7 @@ import { parseGoBool } from '../../std/go-bool.ts';
 import { asObject, type JsonObject } from '../../std/json.ts';
 import { type Container, type Pod, proxyOf } from './pod.ts';
 
-/** As in the kubelet, the last variable of a name wins. `proxyMetadata` can repeat one of the injector. */
+/** As in the kubelet, the last variable of a name wins. `proxyMetadata` can set a variable that the injector has set already. */
 export function variableOf(container: Container | undefined, name: string): string | undefined {
   return container?.env?.findLast((each) => each.name === name)?.value;
 }
