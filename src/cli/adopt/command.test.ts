@@ -152,3 +152,12 @@ test('adopt warns of workloads that create pods from an earlier template', async
   const names = Array.from(stderr.matchAll(/(shop\/[\w/]+).*an earlier template/g), ([, name]) => name);
   assert.deepEqual(new Set(names), new Set(['shop/Deployment/paused', 'shop/StatefulSet/split']), stderr);
 });
+
+test('adopt omits a namespace that is being deleted', async (t) => {
+  const gone = {
+    metadata: { name: 'gone', labels: { 'istio-injection': 'enabled' }, deletionTimestamp: '2026-01-01T00:00:00Z' },
+  };
+  const objects = { ...lists, namespaces: [...(lists['namespaces'] ?? []), gone] };
+  const { stdout } = await capture(['adopt', '--context', 'a'], await serve(t, 201, { metadata: { labels } }, objects));
+  assert.deepEqual([stdout.includes('shop'), stdout.includes('gone')], [true, false]);
+});

@@ -38,7 +38,9 @@ export async function runAdopt(flags: AdoptFlags, io: Io): Promise<void> {
   const { read, missing, problems } = await readClusterRules(flags, io);
   const found = await readCluster(flags, io, async (cluster) => {
     const all = await readFacts(cluster, read, io, flags.namespace);
-    const namespaces = all.namespaces.filter(({ name }) => name === (flags.namespace ?? name));
+    const namespaces = all.namespaces.filter(({ name, isDeleted }) =>
+      flags.namespace === undefined ? !isDeleted : name === flags.namespace,
+    );
     const facts = { ...all, namespaces, ...(await readLabelUsers(cluster, namespaces)) };
     return flags.manifests === undefined
       ? await readAdoptions(cluster, facts, (each) => writeProblems(each, io))

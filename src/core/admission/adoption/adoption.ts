@@ -25,7 +25,7 @@ export interface PodTemplate {
 }
 
 export interface AdoptionFacts extends CoverageFacts, InjectedKinds {
-  readonly namespaces: readonly { readonly name: string; readonly labels: Labels }[];
+  readonly namespaces: readonly { readonly name: string; readonly labels: Labels; readonly isDeleted?: true }[];
   /** Of workloads that can have a sidecar. */
   readonly templates: readonly PodTemplate[];
   /** Running pods that stand for the template of an owner that Krispr does not watch. They keep their revision label. */
