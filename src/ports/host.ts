@@ -65,8 +65,8 @@ export interface HostNet {
     heard: (text: string) => void,
   ) => Promise<Server>;
   /** Accepts connections at one end, and passes their data on to the other. A path is one of a Unix socket. The
-   * returned function ends it. */
-  readonly relay: (from: RelayEnd, to: RelayEnd) => Promise<() => void>;
+   * returned function ends it. `onError` gets the reason why a connection to the other end was not opened. */
+  readonly relay: (from: RelayEnd, to: RelayEnd, onError?: (message: string) => void) => Promise<() => void>;
   /** Connects, sends a text and closes the connection. */
   readonly send: (target: DialTarget, text: string) => Promise<DialResult>;
   /** The machine's addresses, without loopback, link-local, and the interfaces in `except`. */

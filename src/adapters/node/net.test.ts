@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, connect } from 'node:net';
 import { test } from 'node:test';
 import { nodeNet } from './net.ts';
 
@@ -29,4 +30,13 @@ test("the names of headers are written as Go's client writes them", async (t) =>
   const headers = { host: 'app', 'x-probe': 'yes' };
   const result = await nodeNet.fetch({ method: 'GET', host: '127.0.0.1', port, path: '/', timeoutMs: 5000, headers });
   assert.equal('body' in result && Buffer.from(result.body).toString(), 'Host app X-Probe yes');
+});
+
+test('a relay reports why it cannot connect', async (t) => {
+  const path = `\0${randomUUID()}`;
+  const { promise, resolve } = Promise.withResolvers<string>();
+  t.after(await nodeNet.relay({ path }, { host: 'localhost', port: 1 }, resolve));
+  const socket = connect({ path }).on('error', () => undefined);
+  t.after(() => socket.destroy());
+  assert.match(await promise, /ECONNREFUSED/);
 });

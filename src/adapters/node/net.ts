@@ -124,9 +124,11 @@ function listen(at: { readonly host: string; readonly port: number }, onText: (t
 }
 
 /** Data in one direction can continue after the end of the other one. */
-function relay(from: RelayEnd, to: RelayEnd): Promise<() => void> {
+function relay(from: RelayEnd, to: RelayEnd, onError?: (message: string) => void): Promise<() => void> {
   const server = createServer({ allowHalfOpen: true }, (socket) => {
     const other = connect({ ...to, allowHalfOpen: true });
+    const report = (error: Error): void => onError?.(failure(error).problem);
+    other.once('error', report).once('connect', () => other.off('error', report));
     // Bun destroys the socket at once if the path does not exist, and `pipeline` would then throw.
     if (other.destroyed) return void other.on('error', () => socket.destroy());
     pipeline(socket, other, () => undefined);

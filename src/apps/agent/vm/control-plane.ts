@@ -14,15 +14,19 @@ export interface TrialSettings {
   readonly caAddress: string;
 }
 
-/** Outside of the namespace. The returned function ends it. */
-export async function serveControlPlane(host: Host, settings: TrialSettings, revision: string): Promise<() => void> {
+/** Outside of the namespace. The returned function ends it, and returns why a connection has failed, if one has. */
+export async function serveControlPlane(host: Host, settings: TrialSettings, revision: string) {
+  let failure: string | undefined;
   const relays = relaysOf(host, settings, revision).map(({ path, to }) => {
     host.files.remove(path);
-    return host.net.relay({ path }, to);
+    return host.net.relay({ path }, to, (message) => {
+      failure = `a connection to ${to.host}:${to.port} failed: ${message}`;
+    });
   });
   const ends = await Promise.all(relays);
-  return () => {
+  return (): string | undefined => {
     for (const end of ends) end();
+    return failure;
   };
 }
 

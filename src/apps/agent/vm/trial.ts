@@ -70,10 +70,14 @@ export class Trial {
       revision,
       ...flags,
     ]);
-    endRelay();
+    const unreached = endRelay();
     if (status === 0) return undefined;
-    log('warn', 'the trial failed', { revision, output: `${stdout}${stderr}`.slice(-4000) });
-    return stderr.trim().split('\n').at(-1) ?? '';
+    log('warn', 'the trial failed', {
+      revision,
+      ...(unreached && { unreached }),
+      output: `${stdout}${stderr}`.slice(-4000),
+    });
+    return [stderr.trim().split('\n').at(-1), unreached].filter(Boolean).join('; ');
   }
 }
 
