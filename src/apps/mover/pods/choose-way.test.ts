@@ -338,6 +338,9 @@ test('after a failure in place, a hold waits ten minutes for a Deployment that l
       [undefined, undefined],
     ],
   );
+  await at(0);
+  state.nowMs = 1_200_001;
+  assert.equal(way.earlierFailure(move), undefined, 'a later hold begins in place again');
 });
 
 test('a dry run can check replace before Krispr has read the edit', async () => {

@@ -105,8 +105,8 @@ class Leader {
   async #run(move: Move, { fleet }: MoveRules): Promise<void> {
     const { log, nowMs } = this.#context;
     log.info(logFields(move), 'move begins');
-    const onDraining = (): void => {
-      if (this.#state !== undefined) this.#state.schedule = markDraining(this.#state.schedule, move);
+    const onDraining = (isDraining: boolean): void => {
+      if (this.#state !== undefined) this.#state.schedule = markDraining(this.#state.schedule, move, isDraining);
     };
     const stop = new AbortController();
     this.#running.set(move, stop);

@@ -34,7 +34,11 @@ function moverOfPod(faults: Faults) {
   const { name, uid } = pod.metadata as Move['pod'];
   const workload = { namespace: 'shop', kind: 'Pod', name, bucket: '', pods: new Map(), pod: { name, uid } };
   const ways: Way[] = ['in-place'];
-  const move = (changes: Pick<Move, 'to' | 'reason'> & Partial<Move>, onDraining = () => {}, signal = never) =>
+  const move = (
+    changes: Pick<Move, 'to' | 'reason'> & Partial<Move>,
+    onDraining = (_: boolean) => {},
+    signal = never,
+  ) =>
     mover.move(
       { ...workload, from: 'old', beganMs: 0, ...changes },
       { ways, connectionsMs: 600_000, onDraining, signal },
@@ -163,6 +167,8 @@ for (const [reason, way, isTried] of [
   test(`with the second way ${way}, a failure in place ${isTried ? 'leads' : 'does not lead'} to replace: ${reason}`, async () => {
     const { move, ways } = moverOfPod({ isRejected: true });
     ways.push(way);
-    const result = await move({ reason, to: 'new' });
+    const marks: boolean[] = [];
+    const result = await move({ reason, to: 'new' }, (isDraining) => void marks.push(isDraining));
     assert.deepEqual([result.kind, JSON.stringify(result).includes('; replace: only pods')], ['failed', isTried]);
+    assert.equal(marks.at(-1) === false, isTried);
   });

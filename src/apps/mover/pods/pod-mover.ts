@@ -28,8 +28,8 @@ import { type Failure, hasSecondWay, SecondWay, withSecondReason } from './secon
 export type PodMoverContext = WayContext & Pick<MoveContext, 'sleep'>;
 
 interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'> {
-  /** Called repeatedly while the move waits for connections to end, or for a pod that is not ready. */
-  readonly onDraining: () => void;
+  /** Called with true while the move waits for connections to end, or for a pod that is not ready. False: `replace` follows. */
+  readonly onDraining: (isDraining: boolean) => void;
   /** Interrupts the move. The pod keeps its annotations, so that another call continues. */
   readonly signal: AbortSignal;
 }
@@ -92,12 +92,12 @@ export class PodMover {
   }
 
   async #replaceAfter(failure: Failure, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
+    options.onDraining(false);
     const obstacle = await this.#secondWay.obstacle(pod, move, failure);
     if (obstacle !== undefined) return obstacle;
     options.signal.throwIfAborted();
     const result = await this.#replace(move, move.to, options);
-    if (result.kind === 'moved' || result.kind === 'later') return result;
-    return withSecondReason(failure, result.because);
+    return result.kind === 'moved' || result.kind === 'later' ? result : withSecondReason(failure, result.because);
   }
 
   /** Finishes the move that the pod records, or takes it back. An upgrade to a third revision has to wait for its turn. */
@@ -167,7 +167,7 @@ export class PodMover {
       return await movePod({ ...this.#context, ...this.#shared, policy, gate: used.gate }, move, (step) => {
         // Other steps can repair the pod or end its move.
         if (['wait', 'close', 'restart'].includes(step.kind)) signal.throwIfAborted();
-        if (step.kind === 'wait' && step.isLong === true) onDraining();
+        if (step.kind === 'wait' && step.isLong === true) onDraining(true);
       });
     } catch (error) {
       if (error instanceof UsageError) return { kind: 'stopped', because: error.message };

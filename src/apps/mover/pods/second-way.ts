@@ -27,6 +27,9 @@ export class SecondWay {
 
   /** The failure of a workload that waits for `replace`. */
   earlierFailure(move: Move): Failure | undefined {
+    // Such a wait has had no last try, so its hold or rollback has ended.
+    for (const [key, { untilMs }] of this.#waiting)
+      if (this.#context.nowMs() > untilMs + waitMs) this.#waiting.delete(key);
     return this.#waiting.get(keyOf(move))?.failure;
   }
 

@@ -104,7 +104,7 @@ class Cluster {
 
   /** All running moves wait for connections. */
   drain(): void {
-    this.schedule = this.schedule.running.reduce(markDraining, this.schedule);
+    this.schedule = this.schedule.running.reduce((all, move) => markDraining(all, move, true), this.schedule);
   }
 
   /** Days from the start. */

@@ -109,8 +109,9 @@ function compareRanks(a: readonly number[], b: readonly number[]): number {
   return (a[index] ?? 0) - (b[index] ?? 0);
 }
 
-export function markDraining(schedule: Schedule, { pod }: Move): Schedule {
-  return schedule.draining.has(pod.uid) ? schedule : { ...schedule, draining: new Set(schedule.draining).add(pod.uid) };
+export function markDraining(schedule: Schedule, { pod }: Move, isDraining: boolean): Schedule {
+  if (schedule.draining.has(pod.uid) === isDraining) return schedule;
+  return { ...schedule, draining: schedule.draining.symmetricDifference(new Set([pod.uid])) };
 }
 
 /** Also a pod that has moved gets a back-off, because the watch reports the change later. */
@@ -121,9 +122,8 @@ export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowM
   const next = nextTry(last, move, nowMs, pauseMs);
   const keys = pauseMs === undefined ? [key] : Array.from(move.pods.keys(), (uid) => triedKey(uid, move));
   return {
-    ...schedule,
+    ...markDraining(schedule, move, false),
     running: schedule.running.filter((each) => each !== move),
-    draining: new Set(schedule.draining.values().filter((uid) => uid !== move.pod.uid)),
     tried: new Map([...schedule.tried, ...keys.map((each) => [each, next] as const)]),
     successes: result.kind === 'moved' ? withSuccess(schedule.successes, move, nowMs) : schedule.successes,
     stops: stopsAfter(schedule.stops, move, result, nowMs),
