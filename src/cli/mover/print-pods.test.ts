@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { injected, replaceable } from '../../apps/mover/testing/replaceable.ts';
 import { defaultFleet } from '../../core/rollout/fleet/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { TransientError } from '../../core/std/errors.ts';
@@ -40,6 +41,27 @@ test('a failed workload has its failure instead of a way, and a StatefulSet with
   const io = { nowMs: () => 0, stdout: { write: (text: string) => (output += text) } };
   await printPods(context as unknown as Parameters<typeof printPods>[0], io as unknown as Io);
   assert.match(output, /WAY\nstopped +web\/StatefulSet\/db .* failed: db-0: no image\n$/);
+});
+
+test('the dry run shows what replace does once Krispr has read the edit', async () => {
+  const { pod, context } = replaceable(injected('a', '1.25.2'));
+  const send = async (request: ClusterRequest) => {
+    if (request.path.endsWith('/pods/old')) return { status: 200, body: pod };
+    if (!request.path.includes('/shop/')) return { status: 404, body: {} };
+    const skipsKrispr = /"istio.io\/rev":"b".*moved-proxy/.test(JSON.stringify(request.body ?? ''));
+    return skipsKrispr ? { status: 200, body: injected('b', '1.26.0') } : await context.cluster.send(request);
+  };
+  const move = { namespace: 'shop', kind: 'Deployment', name: 'web', from: 'a', to: 'b', reason: 'upgrade' };
+  const all = {
+    ...context,
+    cluster: { send },
+    readRules: () => ({ fleet: { ...defaultFleet, mover: { ...defaultFleet.mover, ways: ['replace'] } } }),
+    readPending: () => Promise.resolve([{ ...move, pods: new Map([['old', 'old']]) }]),
+  };
+  let output = '';
+  const io = { nowMs: () => 0, stdout: { write: (text: string) => (output += text) } };
+  await printPods(all as unknown as Parameters<typeof printPods>[0], io as unknown as Io);
+  assert.match(output, /none: new pods get a, not b, .*; once new pods get b: replace: can lose requests/);
 });
 
 const lifecycle = { preStop: { sleep: { seconds: 5 } } };

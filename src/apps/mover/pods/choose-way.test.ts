@@ -2,11 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectingOf } from '../../../core/admission/injectors/index.ts';
 import type { Move } from '../../../core/progress/moves/index.ts';
-import { example, labels, podOf } from '../../../core/progress/replace/testing/example.ts';
+import { podOf } from '../../../core/progress/replace/testing/example.ts';
 import { movedMetadata } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
 import { textMap } from '../../../core/workload/index.ts';
 import type { ClusterRequest } from '../../../ports/cluster.ts';
+import { injected, replaceable } from '../testing/replaceable.ts';
 import { chooseWay, type WayContext } from './choose-way.ts';
 import { SecondWay } from './second-way.ts';
 
@@ -22,12 +23,6 @@ const filter = (proxyVersion: string) => ({
   ...named('networking.istio.io/v1alpha3', 'EnvoyFilter'),
   spec: { configPatches: [{ match: { proxy: { proxyVersion } } }] },
 });
-
-function injected(revision: string, version: string, label = revision) {
-  const annotations = { 'sidecar.istio.io/status': JSON.stringify({ revision }) };
-  const spec = { containers: [{ name: 'istio-proxy', image: `proxyv2:${version}` }] };
-  return { ...podOf('old', true, { annotations, labels: { ...labels, ...rev(label) } }), spec };
-}
 
 const route = (namespace: string) => {
   const own = named('networking.istio.io/v1', 'VirtualService', rev('a'));
@@ -62,49 +57,6 @@ const rows: readonly Row[] = [
   ],
   ['a Service that selects a revision tag, which the new pod keeps', service('prod'), 'prod', /^replace$/],
 ];
-/** A Deployment that was deployed five seconds ago. A dry run returns `created`. */
-function replaceable(created: object, tag?: string, selecting: ReturnType<typeof selectingOf> = [], annotations = {}) {
-  const { pod, set, replicas } = example({ pod: injected('a', '1.25.2', tag) });
-  const template = { ...set.spec.template, metadata: { labels: pod.metadata.labels } };
-  const deployed = {
-    ...set,
-    metadata: { ...set.metadata, creationTimestamp: '1970-01-01T00:00:00Z' },
-    spec: { ...set.spec, template },
-  };
-  // After `rollout undo`, the newest ReplicaSet is not the pod's.
-  const undone = {
-    ...set,
-    metadata: { ...set.metadata, name: 'web-h2', creationTimestamp: '1970-01-01T00:00:01Z' },
-    spec: { replicas: 0 },
-    status: {},
-  };
-  const metadata = {
-    ...replicas.deployment.metadata,
-    uid: 'web',
-    creationTimestamp: '1970-01-01T00:00:00Z',
-    annotations,
-  };
-  const bodies: Readonly<Record<string, object>> = {
-    'replicasets/web-h1': deployed,
-    'deployments/web': { ...replicas.deployment, metadata },
-    replicasets: { items: [deployed, undone] },
-    pods: { items: replicas.pods },
-  };
-  const send = async ({ method, path }: ClusterRequest) => ({
-    status: 200,
-    body: method === 'POST' ? created : (bodies[path.replace(/.*shop\/|\?.*/g, '')] ?? {}),
-  });
-  const context = {
-    cluster: { send, follow: () => assert.fail() },
-    podHttp: () => assert.fail(),
-    isServed: () => true,
-    nowMs: () => 6000,
-    readMeshes: async () => [],
-    readSelecting: async () => selecting,
-    readMetrics: () => assert.fail('this way has no right to read metrics'),
-  };
-  return { pod, context };
-}
 
 for (const [what, object, tag, expected, isUrgent = false] of rows)
   test(`the way replace checks ${what}`, async () => {
@@ -343,14 +295,19 @@ test('after a failure in place, a hold waits ten minutes for a Deployment that l
   assert.equal(way.earlierFailure(move), undefined, 'a later hold begins in place again');
 });
 
-test('a dry run can check replace before Krispr has read the edit', async () => {
+test('a pod that leaves HBONE waits until its label is old enough for replace', async () => {
   const { pod, context } = replaceable(injected('a', '1.25.2'));
   const send = async (request: ClusterRequest) =>
-    request.method === 'POST' && /"istio.io\/rev":"b".*moved-proxy/.test(JSON.stringify(request.body))
-      ? { status: 200, body: injected('b', '1.26.0') }
+    request.method === 'POST' && JSON.stringify(request.body).includes('"istio.io/rev":"b"')
+      ? { status: 200, body: injectedPod('b') }
       : await context.cluster.send(request);
-  const own = { ...context, cluster: { ...context.cluster, send } };
-  const choose = (assumesEdit: boolean) =>
-    chooseWay(own, pod, { namespace: 'shop', to: 'b', ways: ['replace'], assumesEdit });
-  assert.deepEqual([(await choose(false)).kind, (await choose(true)).kind], ['refused', 'replace']);
+  const podHttp = () => Promise.resolve({ status: 503, body: '' });
+  const own = { ...context, cluster: { ...context.cluster, send }, podHttp, readMetrics: async () => new Map() };
+  const request = { namespace: 'shop', to: 'b', ways: ['replace', 'in-place'], remutateAfterMs: 5500 } as const;
+  const plain = { ...injectedPod('a'), metadata: pod.metadata };
+  const choices = await Promise.all([plain, withHbone(plain)].map((each) => chooseWay(own, each, request)));
+  assert.deepEqual(
+    choices.map(({ kind }) => kind),
+    ['in-place', 'later'],
+  );
 });

@@ -36,7 +36,7 @@ function moverOfPod(faults: Faults) {
   const ways: Way[] = ['in-place'];
   const move = (
     changes: Pick<Move, 'to' | 'reason'> & Partial<Move>,
-    onDraining = (_: boolean) => {},
+    onDraining: (isDraining: boolean) => void = () => {},
     signal = never,
   ) =>
     mover.move(
