@@ -33,18 +33,20 @@ export class SuccessorCheck {
     return metadata && { namespace: this.#old.namespace, name: metadata.name, uid: metadata.uid };
   }
 
-  /** The defect of the pod's proxy. Undefined if it has none, or does not answer. */
-  async check(pod: PodName): Promise<string | undefined> {
+  /** The defect of the pod's proxy. Undefined if it has none, or does not answer. It is compared with that of `reference`. */
+  async check(pod: PodName, reference: PodName = this.#old): Promise<string | undefined> {
     if (this.#defects.has(pod.name)) return this.#defects.get(pod.name);
     this.#attempts.set(pod.name, (this.#attempts.get(pod.name) ?? 0) + 1);
     try {
       const { isRescue } = this.#old;
       const errors: TransientError[] = [];
-      const proxies = { old: this.#admin(this.#old), fresh: this.#admin(pod), isRescue };
+      const proxies = { old: this.#admin(reference), fresh: this.#admin(pod), isRescue };
       const old = recordUnanswered(proxies.old, errors);
       const defect = (await findDefect({ ...proxies, old })) ?? (await findSidecarEndpointDefect(proxies));
       if (defect === undefined && errors[0] !== undefined && isRescue !== true) throw errors[0];
-      this.#errors.delete(pod.name);
+      // A rescue does not wait for the old proxy.
+      if (errors[0] === undefined) this.#errors.delete(pod.name);
+      else this.#errors.set(pod.name, errors[0].message);
       if (defect !== undefined) this.#defects.set(pod.name, defect);
       this.#attempts.set(pod.name, defect === undefined ? mostChecks : 0);
       return defect;

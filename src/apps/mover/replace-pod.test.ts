@@ -16,7 +16,7 @@ test('a refused replacement has the hint of its refusal', async () => {
 });
 
 /** A released pod and its ready successor. The ReplicaSet adopts the pod as soon as that has its label again. */
-function released(more: object = {}) {
+function released(more: object = {}, isReady = true) {
   const record = {
     uid: 'old',
     deployment: 'web',
@@ -27,7 +27,7 @@ function released(more: object = {}) {
     since: '1970-01-01T00:00:00Z',
     ...more,
   };
-  let pod = podOf('old', true, {
+  let pod = podOf('old', isReady, {
     labels: { app: 'web' },
     ownerReferences: [],
     annotations: { [replacedKey]: JSON.stringify(record) },
@@ -69,6 +69,18 @@ for (const [what, routes, kind, victim, silentPolls = 0] of [
     if (outcome.kind === 'done') assert.equal(outcome.uncheckedBecause, routes === undefined ? 'forbidden' : undefined);
     if (outcome.kind === 'failed') assert.match(outcome.because, /new Envoy lacks the route http\.8080/);
   });
+
+test('the successor of a pod that is not ready is compared with a ready pod', async () => {
+  const { cluster, evicted } = released({ isRescue: true }, false);
+  const podHttp: PodHttp = ({ pod, path }) => {
+    if (pod === 'old') return Promise.reject(new TransientError('connection refused'));
+    const routes = pod === 'other' && path.includes('dynamic_route_configs') ? route : '';
+    return Promise.resolve({ status: 200, body: path.includes('dynamic_listeners') ? named : routes });
+  };
+  const old = { namespace: 'shop', name: 'old', uid: 'old', to: undefined };
+  const { kind } = await replacePod({ cluster, podHttp, nowMs: () => 0, sleep: async () => {} }, old);
+  assert.deepEqual([kind, evicted], ['failed', ['new']]);
+});
 
 test('a replacement that has begun repeats failed requests, and remembers the defect of its new pod', async () => {
   const { cluster, evicted } = released();

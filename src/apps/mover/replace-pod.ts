@@ -6,6 +6,7 @@ import {
   notDeployment,
   type Observed,
   type Outcome,
+  referenceOf,
   releasePatch,
   replacementOf,
   type Step,
@@ -123,7 +124,8 @@ async function proceed(
   const observed = { pod, ...owners, isRecalled: old.isRecalled };
   const fresh = successors?.next(successorsOf(observed));
   if (fresh === undefined) return await perform(cluster, old, nextStep(observed, nowMs()));
-  const defect = await successors?.check(fresh);
+  const { name, uid } = referenceOf(observed).metadata;
+  const defect = await successors?.check(fresh, { namespace: old.namespace, name, uid });
   // The check takes time, so the pods are counted again before an eviction.
   if (defect === undefined) return undefined;
   // The old pod still serves, so the Deployment can do without this one.

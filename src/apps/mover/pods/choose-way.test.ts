@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectingOf } from '../../../core/admission/injectors/index.ts';
-import type { Move } from '../../../core/progress/moves/index.ts';
+import type { Move, MoveResult } from '../../../core/progress/moves/index.ts';
 import { podOf } from '../../../core/progress/replace/testing/example.ts';
 import { movedMetadata } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
@@ -271,9 +271,9 @@ test('after a failure in place, a hold waits ten minutes for a Deployment that l
   const way = new SecondWay({ ...context, cluster: { ...context.cluster, send }, nowMs: () => state.nowMs });
   const move = { namespace: 'shop', kind: 'Deployment', name: 'web', to: 'b', reason: 'held' } as Move;
   const failure = { kind: 'failed', way: 'in-place', because: 'x', remedy: '' } as const;
-  const at = async (nowMs: number, hasPods = false) => {
+  const at = async (nowMs: number, hasPods = false, replaced: MoveResult = { kind: 'moved', way: 'replace' }) => {
     Object.assign(state, { nowMs, hasPods });
-    return [(await way.obstacle(pod, move, failure))?.kind, way.earlierFailure(move)];
+    return [(await way.run(pod, move, failure, async () => replaced)).kind, way.earlierFailure(move)];
   };
   assert.deepEqual(
     [await at(0), await at(599_000), await at(600_000)],
@@ -284,10 +284,11 @@ test('after a failure in place, a hold waits ten minutes for a Deployment that l
     ],
   );
   assert.deepEqual(
-    [await at(0), await at(1000, true)],
+    [await at(0), await at(1000, true), await at(2000, true, failure)],
     [
       ['refused', failure],
-      [undefined, undefined],
+      ['moved', failure],
+      ['failed', undefined],
     ],
   );
   await at(0);

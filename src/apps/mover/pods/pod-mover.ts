@@ -23,7 +23,7 @@ import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
 import { chooseWay, isWebhookDown, refused, type WayContext } from './choose-way.ts';
 import { failed, gone, resultOf } from './result.ts';
-import { type Failure, hasSecondWay, SecondWay, withSecondReason } from './second-way.ts';
+import { type Failure, hasSecondWay, SecondWay } from './second-way.ts';
 
 export type PodMoverContext = WayContext & Pick<MoveContext, 'sleep'>;
 
@@ -93,11 +93,10 @@ export class PodMover {
 
   async #replaceAfter(failure: Failure, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
     options.onDraining(false);
-    const obstacle = await this.#secondWay.obstacle(pod, move, failure);
-    if (obstacle !== undefined) return obstacle;
-    options.signal.throwIfAborted();
-    const result = await this.#replace(move, move.to, options);
-    return result.kind === 'moved' || result.kind === 'later' ? result : withSecondReason(failure, result.because);
+    return await this.#secondWay.run(pod, move, failure, () => {
+      options.signal.throwIfAborted();
+      return this.#replace(move, move.to, options);
+    });
   }
 
   /** Finishes the move that the pod records, or takes it back. An upgrade to a third revision has to wait for its turn. */

@@ -25,32 +25,32 @@ export class SecondWay {
     this.#context = context;
   }
 
-  /** The failure of a workload that waits for `replace`. */
+  /** The failure of a workload that waits for `replace`, or whose last pod has moved by it. */
   earlierFailure(move: Move): Failure | undefined {
-    // Such a wait has had no last try, so its hold or rollback has ended.
+    // Without a try for that long, the hold or the rollback has ended.
     for (const [key, { untilMs }] of this.#waiting)
       if (this.#context.nowMs() > untilMs + waitMs) this.#waiting.delete(key);
     return this.#waiting.get(keyOf(move))?.failure;
   }
 
-  /** Undefined if the pod can be replaced now. Otherwise a refusal while the workload waits, or the failure. */
-  async obstacle(pod: Pod, move: Move, failure: Failure): Promise<MoveResult | undefined> {
+  /** Calls `replace` if that way is possible now. Returns a refusal while the workload waits, and a failure with the reasons of both ways. */
+  async run(pod: Pod, move: Move, failure: Failure, replace: () => Promise<MoveResult>): Promise<MoveResult> {
     const { nowMs } = this.#context;
-    const { untilMs = nowMs() + waitMs } = this.#waiting.get(keyOf(move)) ?? {};
+    const key = keyOf(move);
     const request = { ...move, ways: ['replace'], isUrgent: isUrgent(move) } as const;
     const choice = await chooseWay(this.#context, pod, request).catch(refuseAfterError);
-    this.#waiting.delete(keyOf(move));
-    if (!('because' in choice)) return undefined;
-    const both = withSecondReason(failure, choice.because);
-    if (!isStateRefusal(choice) || nowMs() >= untilMs) return both;
-    this.#waiting.set(keyOf(move), { failure, untilMs });
-    return { ...choice, because: both.because };
+    const result = 'because' in choice ? choice : await replace();
+    if (result.kind === 'moved' || (result.kind === 'later' && choice.kind === 'replace')) {
+      this.#waiting.set(key, { failure, untilMs: nowMs() + waitMs });
+      return result;
+    }
+    const { untilMs = nowMs() + waitMs } = this.#waiting.get(key) ?? {};
+    const because = `${failure.because}; replace: ${result.because}`;
+    const waits = isStateRefusal(result) && nowMs() < untilMs;
+    if (waits) this.#waiting.set(key, { failure, untilMs });
+    else this.#waiting.delete(key);
+    return { ...(waits ? result : failure), because };
   }
-}
-
-/** Adds why `replace` has not moved the pod either. */
-export function withSecondReason(failure: Failure, because: string): Failure {
-  return { ...failure, because: `${failure.because}; replace: ${because}` };
 }
 
 const keyOf = (move: Move): string => `${workloadKey(move)} ${move.to}`;

@@ -119,18 +119,25 @@ function hasOnlyOtherProxies(observed: Remaining, record: Replacement): boolean 
 /** A scale-up can add hundreds of pods. */
 const mostSuccessors = 5;
 
-/** The ready new pods whose proxies must be as good as that of the released pod. None if that is not ready. */
+/** The ready new pods whose proxies must be as good as that of `referenceOf`. */
 export function successorsOf(observed: Remaining): readonly Pod[] {
   const { pod, isRecalled = false } = observed;
   const record = replacementOf(pod);
   const isReleased = ownerOf(pod) === undefined && pod.metadata.labels?.[hashKey] === undefined;
-  if (record === undefined || !isReleased || isRecalled || !isPodReady(pod)) return [];
+  if (record === undefined || !isReleased || isRecalled) return [];
   const isSuccessor = (each: Pod): boolean =>
     isPodReady(each) && revisionName(proxyRevision(each.metadata) ?? '') === record.to;
   return newPodsOf(observed, record)
     .filter(isSuccessor)
     .toSorted((a, b) => createdMs(b) - createdMs(a))
     .slice(0, mostSuccessors);
+}
+
+/** The pod with whose proxy the new ones are compared. The proxy of a pod that is not ready may not answer, so a ready pod of its revision takes its place. */
+export function referenceOf({ pod, set, replicas }: Remaining): Pod {
+  const others = set === undefined || replicas === undefined ? [] : podsOf(set, replicas);
+  const isEqual = (each: Pod): boolean => proxyRevision(each.metadata) === proxyRevision(pod.metadata);
+  return [pod, ...others].find((each) => isPodReady(each) && isEqual(each)) ?? pod;
 }
 
 /** Undoes the replacement. Evict the defective pod before it, or the ReplicaSet may delete a good pod in its place. */
