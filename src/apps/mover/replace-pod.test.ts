@@ -106,6 +106,7 @@ for (const isRescue of [true, false])
     const podHttp: PodHttp = ({ pod }) =>
       pod === 'old' ? Promise.reject(new TransientError('hangs')) : Promise.resolve({ status: 200, body: '' });
     const old = { namespace: 'shop', name: 'old', uid: 'old', to: undefined };
-    const outcome = await replacePod({ cluster, podHttp, nowMs: () => 0, sleep: async () => {} }, old);
-    assert.deepEqual(outcome, { kind: 'done', ...(isRescue ? {} : { uncheckedBecause: 'hangs' }) });
+    let polls = 0;
+    const outcome = await replacePod({ cluster, podHttp, nowMs: () => 0, sleep: async () => void polls++ }, old);
+    assert.deepEqual([outcome, polls > 1], [{ kind: 'done', uncheckedBecause: 'hangs' }, !isRescue]);
   });

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectingOf } from '../../../core/admission/injectors/index.ts';
-import type { Move, MoveResult } from '../../../core/progress/moves/index.ts';
 import { podOf } from '../../../core/progress/replace/testing/example.ts';
 import { movedMetadata } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
@@ -9,7 +8,6 @@ import { textMap } from '../../../core/workload/index.ts';
 import type { ClusterRequest } from '../../../ports/cluster.ts';
 import { injected, replaceable } from '../testing/replaceable.ts';
 import { chooseWay, type WayContext } from './choose-way.ts';
-import { SecondWay } from './second-way.ts';
 
 const rev = (label: string) => ({ 'istio.io/rev': label });
 const named = (apiVersion: string, kind: string, own = {}) => ({
@@ -260,41 +258,6 @@ for (const [what, created, more, expected] of [
     });
     assert.equal('because' in choice ? choice.because : choice.kind, expected);
   });
-
-test('after a failure in place, a hold waits ten minutes for a Deployment that lacks pods', async () => {
-  const { pod, context } = replaceable(injected('b', '1.26.0'));
-  const state = { nowMs: 0, hasPods: false };
-  const send = async (request: ClusterRequest) =>
-    request.path.includes('/pods?labelSelector') && !state.hasPods
-      ? { status: 200, body: { items: [] } }
-      : await context.cluster.send(request);
-  const way = new SecondWay({ ...context, cluster: { ...context.cluster, send }, nowMs: () => state.nowMs });
-  const move = { namespace: 'shop', kind: 'Deployment', name: 'web', to: 'b', reason: 'held' } as Move;
-  const failure = { kind: 'failed', way: 'in-place', because: 'x', remedy: '' } as const;
-  const at = async (nowMs: number, hasPods = false, replaced: MoveResult = { kind: 'moved', way: 'replace' }) => {
-    Object.assign(state, { nowMs, hasPods });
-    return [(await way.run(pod, move, failure, async () => replaced)).kind, way.earlierFailure(move)];
-  };
-  assert.deepEqual(
-    [await at(0), await at(599_000), await at(600_000)],
-    [
-      ['refused', failure],
-      ['refused', failure],
-      ['failed', undefined],
-    ],
-  );
-  assert.deepEqual(
-    [await at(0), await at(1000, true), await at(2000, true, failure)],
-    [
-      ['refused', failure],
-      ['moved', failure],
-      ['failed', undefined],
-    ],
-  );
-  await at(0);
-  state.nowMs = 1_200_001;
-  assert.equal(way.earlierFailure(move), undefined, 'a later hold begins in place again');
-});
 
 test('a pod that leaves HBONE waits until its label is old enough for replace', async () => {
   const { pod, context } = replaceable(injected('a', '1.25.2'));

@@ -98,8 +98,9 @@ class Leader {
   #scheduleFor(mesh: Mesh): Schedule {
     const { schedule = firstSchedule(mesh.status?.mover, this.#context.nowMs()), mesh: seen } = this.#state ?? {};
     const wasDeleted = seen !== undefined && seen.metadata.uid !== mesh.metadata.uid;
-    if (wasDeleted) return { ...forgetFailures(schedule), waves: [] };
-    return isResumed(mesh, seen?.metadata.generation) ? forgetFailures(schedule) : schedule;
+    if (!wasDeleted && !isResumed(mesh, seen?.metadata.generation)) return schedule;
+    this.#mover.secondWay.forgetFailures();
+    return { ...forgetFailures(schedule), ...(wasDeleted && { waves: [] }) };
   }
 
   async #run(move: Move, { fleet }: MoveRules): Promise<void> {

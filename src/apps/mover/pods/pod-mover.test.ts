@@ -168,7 +168,7 @@ for (const [reason, way, isTried] of [
     const { move, ways } = moverOfPod({ isRejected: true });
     ways.push(way);
     const marks: boolean[] = [];
-    const result = await move({ reason, to: 'new' }, (isDraining) => void marks.push(isDraining));
-    assert.deepEqual([result.kind, JSON.stringify(result).includes('; replace: only pods')], ['failed', isTried]);
+    const result = await move({ reason, to: 'new', kind: 'Deployment' }, (isDraining) => void marks.push(isDraining));
+    assert.match(JSON.stringify(result), isTried ? /"refused".*; replace: only pods/ : /"failed"/);
     assert.equal(marks.at(-1) === false, isTried);
   });

@@ -39,14 +39,14 @@ const bridgeStartMs = 10_000;
 
 export class PodMover {
   readonly #context: PodMoverContext;
-  readonly #secondWay: SecondWay;
+  readonly secondWay: SecondWay;
   readonly #shared = { proven: new ProvenProxies(), starts: new StartLimit() };
   /** For the namespaces in which pods are moving. */
   readonly #gates = new Map<string, { readonly gate: RestartGate; users: number }>();
 
   constructor(context: PodMoverContext) {
     this.#context = context;
-    this.#secondWay = new SecondWay(context);
+    this.secondWay = new SecondWay(context);
   }
 
   /** @throws if the cluster does not answer or the signal aborts; another call continues */
@@ -79,7 +79,7 @@ export class PodMover {
 
   async #begin(client: PodClient, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
     const { ways } = options;
-    const earlier = hasSecondWay(move, ways) ? this.#secondWay.earlierFailure(move) : undefined;
+    const earlier = hasSecondWay(move, ways) ? this.secondWay.earlierFailure(move) : undefined;
     if (earlier !== undefined) return await this.#replaceAfter(earlier, pod, move, options);
     const choice = await chooseWay(this.#context, pod, { ...move, ways, isUrgent: isUrgent(move) });
     if (choice.kind === 'replace') return await this.#replace(move, move.to, options);
@@ -93,7 +93,7 @@ export class PodMover {
 
   async #replaceAfter(failure: Failure, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
     options.onDraining(false);
-    return await this.#secondWay.run(pod, move, failure, () => {
+    return await this.secondWay.run(pod, move, failure, () => {
       options.signal.throwIfAborted();
       return this.#replace(move, move.to, options);
     });

@@ -30,10 +30,13 @@ export async function reportMove(context: ReportContext, move: Move, result: Mov
   await sendEvent(context, { component: 'mover', action: 'Move', ...events[result.kind], message, regarding });
 }
 
-function remarkOf({ staysBecause, uncheckedBecause }: Extract<MoveResult, { kind: 'moved' }>): string {
-  if (uncheckedBecause !== undefined)
-    return `. The proxy of its new pod was not checked, because port forwarding failed: ${uncheckedBecause}`;
-  return staysBecause === undefined ? '' : `. A second proxy stays, because ${staysBecause}`;
+function remarkOf({ staysBecause, uncheckedBecause, earlierFailure }: Extract<MoveResult, { kind: 'moved' }>): string {
+  return [
+    uncheckedBecause &&
+      `. The proxy of its new pod was not checked, because port forwarding failed: ${uncheckedBecause}`,
+    staysBecause && `. A second proxy stays, because ${staysBecause}`,
+    earlierFailure && `. A move in place had failed: ${earlierFailure}`,
+  ].join('');
 }
 
 export function logFields(move: Move): object {

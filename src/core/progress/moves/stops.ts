@@ -18,6 +18,8 @@ export type MoveResult =
       readonly to?: string;
       readonly staysBecause?: string;
       readonly uncheckedBecause?: string;
+      /** Why a move in place has failed before the pod was replaced. */
+      readonly earlierFailure?: string;
     }
   /** `pauseMs`: no pod of the workload is tried for this time. `hasEnded`: its application has ended and will not restart. */
   | ({

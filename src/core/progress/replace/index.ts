@@ -11,7 +11,6 @@ export {
   claimsOf,
   dependsOnHash,
   evictsUnready,
-  isStateRefusal,
   newPodOf,
   notDeployment,
   selectingRefusal,

@@ -50,26 +50,16 @@ function podObstacle(spec: JsonObject): string | undefined {
   return disk && `the disk ${nameOf(disk)}`;
 }
 
-const states = {
-  paused: 'the Deployment is paused',
-  changing: 'the Deployment is rolling out or scaling',
-  unavailable: 'other pods of the Deployment are not available',
-} as const;
-
-/** Whether only the present state of the Deployment prevents a replacement. */
-export function isStateRefusal({ because }: Pick<Refusal, 'because'>): boolean {
-  return Object.values<string>(states).includes(because);
-}
-
 function stateRefusal(observed: Observed): Refusal | undefined {
   const { pod, replicas } = observed;
   const { metadata, spec } = replicas.deployment;
   const name = `deployment/${metadata.name}`;
-  if (spec.paused === true) return { because: states.paused, hint: `run \`kubectl rollout resume ${name}\`` };
+  if (spec.paused === true)
+    return { because: 'the Deployment is paused', hint: `run \`kubectl rollout resume ${name}\`` };
   const watch = `the mover tries again; \`kubectl rollout status ${name}\` shows what is missing`;
-  if (isChanging(observed)) return { because: states.changing, hint: watch };
+  if (isChanging(observed)) return { because: 'the Deployment is rolling out or scaling', hint: watch };
   if (isPodReady(pod) && countOthers(pod, replicas) < spec.replicas - 1)
-    return { because: states.unavailable, hint: watch };
+    return { because: 'other pods of the Deployment are not available', hint: watch };
   return undefined;
 }
 
