@@ -92,7 +92,9 @@ function upgradeTest(group: Group): (machine: Machine) => boolean {
   return (machine) => {
     // A launch template can have the tag of a revision that was removed since. Such a machine does not wait for its turn.
     if (!machine.isHealthy && !isInstalled(revisionOf(machine) || servedRevision(machine))) return true;
-    return isDue(machine) && !isStarting(machine, nowMs) && !(awaitsProof && isLaunching(machine));
+    // The target may repair a machine that an earlier update has left unhealthy.
+    const needsRepair = group.mayBegin && !awaitsProof && !machine.isHealthy && isUpdating(machine);
+    return (needsRepair || isDue(machine)) && !isStarting(machine, nowMs) && !(awaitsProof && isLaunching(machine));
   };
 }
 

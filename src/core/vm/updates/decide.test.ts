@@ -366,6 +366,12 @@ test('the previous revision of a machine is the one that it runs, not one that h
   assert.deepEqual([change?.tags[tagKeys.revision], change?.tags[tagKeys.previous]], ['1-3', '1-1']);
 });
 
+test('a machine that an update has left unhealthy does not wait for its turn once the target works, except in a freeze', () => {
+  const begun = (other: State, more = {}) =>
+    begunAndCodes(['misaddressed', other], { ...usual, slotOf: () => 5000, mover: { ...defaultMover, ...more } })[0];
+  assert.deepEqual([begun('upToDate'), begun('old'), begun('upToDate', frozen)], ['0', '', '']);
+});
+
 test('an upgrade of machines is spread over its days, and a rollback is not', () => {
   const daysOf = (target: string): ReadonlySet<number> => {
     const { updates, left } = forecastUpdates(machinesOf(many(100)), { ...usual, targetOf: () => target }, nowMs);

@@ -83,13 +83,13 @@ export function sortMachines<T extends CloudMachine>(machines: readonly T[], { s
 
 /** `machines` are whole groups of one namespace, in the order of `sortMachines`. */
 export function decideNamespace(machines: readonly Machine[], target: string, pass: Pass, lastMs?: number): Decision {
-  const { nowMs, mover, removed = [], isInstalled = () => true } = pass;
+  const { nowMs, mover, mayBegin, removed = [], isInstalled = () => true } = pass;
   const direction = { fleet: pass.fleet, isHeld: pass.isHeld?.(namespaceOfAll(machines)) === true };
   const isPaused = pass.isPaused === true || !isInstalled(target);
   const [limits, recordedMs] = [mover.machines, rolloutStartMs(machines, target, nowMs)];
   const startMs = recordedMs ?? lastMs ?? nowMs;
-  const isDue = (machine: Machine): boolean => pass.mayBegin && nowMs >= startMs + delayMsOf(machine, pass);
-  const shared = { ...direction, removed, target, limits, isDue, isInstalled, isPaused, nowMs };
+  const isDue = (machine: Machine): boolean => mayBegin && nowMs >= startMs + delayMsOf(machine, pass);
+  const shared = { ...direction, removed, target, limits, mayBegin, isDue, isInstalled, isPaused, nowMs };
   const groups = Array.from(Map.groupBy(machines, groupOf), ([name, some]) => ({ ...shared, name, machines: some }));
   const choices = groups.map(chooseMachines);
   const chosen = new Map(choices.flatMap((choice) => choice.chosen));

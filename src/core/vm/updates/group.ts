@@ -11,6 +11,8 @@ export interface Group extends Direction {
   readonly removed: readonly Machine[];
   readonly target: string;
   readonly limits: FleetMover['machines'];
+  /** False during a freeze, and outside the windows. */
+  readonly mayBegin: boolean;
   /** Whether the time for the machine's upgrade has come. */
   readonly isDue: (machine: Machine) => boolean;
   readonly isInstalled: (revision: string) => boolean;
