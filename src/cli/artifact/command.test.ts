@@ -334,11 +334,14 @@ test('publish warns before root.json expires, and rotate renews it', async () =>
   const soonMs = Date.now() + 330 * dayMs;
   const publish = () => capture(['artifact', 'publish', ...signing.split(' ')], { cwd: folder, nowMs: soonMs });
   assert.match((await publish()).stderr, /warning: root.json expires at .*; renew it with `fairway artifact rotate`/);
-  const late = await capture(['artifact', 'publish', ...signing.split(' ')], {
-    cwd: copy(),
-    nowMs: soonMs + 40 * dayMs,
-  });
-  assert.deepEqual([late.code, /root.json expired/.test(late.stderr)], [2, true]);
+  for (const [days, message] of [
+    [10, /root.json expires at .*, and machines then/],
+    [40, /root.json expired/],
+  ] as const) {
+    const options = { cwd: copy(), nowMs: soonMs + days * dayMs };
+    const late = await capture(['artifact', 'publish', ...signing.split(' ')], options);
+    assert.deepEqual([late.code, message.test(late.stderr)], [2, true]);
+  }
   await artifact(`rotate ${signing}`, folder, soonMs);
   assert.match((await publish()).stderr, /^renewed .*\n$/);
 });

@@ -141,6 +141,11 @@ function checkRoot({ root }: Repository, io: Io): void {
     throw new UsageError(`root.json expired at ${expires}, so machines install nothing`, {
       hint: 'run `fairway artifact rotate`',
     });
+  // The output of a nightly job is read only if it fails.
+  if (Date.parse(expires) < io.nowMs() + soonMs / 2)
+    throw new UsageError(`root.json expires at ${expires}, and machines then install nothing`, {
+      hint: 'run `fairway artifact rotate`; this command has done its other work',
+    });
   if (expiresSoon(expires, io.nowMs()))
     writeLine(io.stderr, `warning: root.json expires at ${expires}; renew it with \`fairway artifact rotate\``);
 }
