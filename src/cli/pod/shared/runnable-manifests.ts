@@ -166,7 +166,8 @@ function keyedFiles(object: Fields): KeyedFiles {
     namespace: typeof metadata['namespace'] === 'string' ? metadata['namespace'] : 'default',
     name: String(metadata['name']),
     data: Object.fromEntries([
-      ...encoded.map(([key, value]) => [key, decoded(textOf(value))]),
+      // Only text becomes a variable, and the kubelet makes none of `binaryData`.
+      ...encoded.map(([key, value]) => [key, secret ? decoded(textOf(value)) : bytesOf(textOf(value))]),
       ...plain.map(([key, value]) => [key, textOf(value)]),
     ]),
   };
@@ -181,8 +182,10 @@ function textOf(value: unknown): string {
 function decoded(base64: string): string | Uint8Array {
   const bytes = Buffer.from(base64, 'base64');
   const text = bytes.toString('utf8');
-  return Buffer.from(text).equals(bytes) ? text : new Uint8Array(bytes);
+  return Buffer.from(text).equals(bytes) ? text : bytesOf(base64);
 }
+
+const bytesOf = (base64: string): Uint8Array => new Uint8Array(Buffer.from(base64, 'base64'));
 
 function invalid(path: string, message: string): Problem {
   return { code: 'pod-invalid', severity: 'error', path, message };
