@@ -1,7 +1,13 @@
 // Warnings about the revisions that rollouts.yml gives the namespaces of one cluster.
 import { remutateAfterMs } from '../rollout/fleet/index.ts';
 import { labelledRevision, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
-import { hiddenDefault, lostPodWarnings, tieProblems, unservedWarnings } from '../rollout/plan/index.ts';
+import {
+  hiddenDefault,
+  lostPodWarnings,
+  tieProblems,
+  unassignedWarnings,
+  unservedWarnings,
+} from '../rollout/plan/index.ts';
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { type ClusterState, effectiveHolds, inCluster, resolverOf } from './cluster-state.ts';
@@ -23,6 +29,7 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
     ...lostPodWarnings(workloads, resolve),
     ...unservedWarnings({ following, revisions }),
     ...hiddenDefault(assignments, resolveTag('default', revisions), cluster.fleet),
+    ...unassignedWarnings(workloads, resolve),
     ...silentWarnings(cluster, labelled),
     ...silentTargets(cluster),
     ...endedPods(cluster),

@@ -511,6 +511,16 @@ test('a namespace whose revision is down gets a warning, unless a hold replaces 
   assert.match(messages({ silent: ['1-25-2'], ...heldOn('1-25-2') }).join(), /1-25-2 is down, so pods of shop/);
 });
 
+test('a gateway in istio-system gets a warning, because it is not counted', () => {
+  const cluster = clusterOf({});
+  const workloads = cluster.inventory.workloads.map((each) => ({ ...each, namespace: 'istio-system' }));
+  const problems = planWarnings({ ...cluster, inventory: { ...cluster.inventory, workloads } });
+  assert.deepEqual(
+    problems.map(({ code }) => code),
+    ['gateway-unassigned'],
+  );
+});
+
 const withoutPods = { ...db, pods: 3, outsideMesh: false };
 for (const [what, scene, expected] of [
   ['has lost all its pods', { inventory: { workloads: [{ ...withoutPods, injected: '1-25-2' }] } }, true],

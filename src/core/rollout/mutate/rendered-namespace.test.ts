@@ -76,3 +76,16 @@ for (const [what, texts, namespace, warned] of rows)
       warned,
     );
   });
+
+test('an overlay that moves a workload with a fixed revision into an excluded namespace gets a warning', () => {
+  const files = Object.entries({
+    'kustomization.yaml': 'namespace: legacy\nresources: [d.yaml]',
+    'd.yaml': unnamed,
+  }).map(([name, text]) => ({ source: Object.assign(byteText(text), { name, path: `/repo/${name}` }) }));
+  const fixed = ((name) => (name === 'legacy' ? { kind: 'outside' } : revisionOf(name))) as RevisionOf;
+  const setting = { kinds: [], namespace: undefined, revisionOf: fixed };
+  assert.match(
+    JSON.stringify(renderedNamespaces(files, kustomizationsIn(files), setting)),
+    /gets 1-25-2, but no label/,
+  );
+});

@@ -42,14 +42,15 @@ const fluxHint = 'put that namespace into the manifests, or give it with -n if t
 
 /** Names the workloads whose revision changes with their namespace. */
 function wrongLabel({ source }: ManifestFile, namespace: string, setting: Setting): readonly string[] {
-  const revisionIn = (name: string) => {
+  const revisionIn = (name: string | undefined) => {
     const assignment = setting.revisionOf(name);
     return assignment.kind === 'assigned' ? assignment.revision : 'no label';
   };
   const right = revisionIn(namespace);
   return readWorkloads(source, setting.kinds).workloads.flatMap((workload) => {
     const own = workload.namespace ?? setting.namespace;
-    const label = own === undefined ? right : revisionIn(own);
+    // Without a namespace, only `--revision` gives a label. Otherwise the workload has an error of its own.
+    const label = own === undefined && setting.revisionOf(own).kind !== 'assigned' ? right : revisionIn(own);
     return label === right
       ? []
       : [`${nameOf(workload)} in ${source.name} gets ${label}, but ${right} is right for ${namespace}`];

@@ -14,4 +14,5 @@ export { type Plan, type PlanInput, plan } from './plan.ts';
 export { longestDrainMs } from './scale.ts';
 export type { ShareRow } from './shares.ts';
 export type { Side } from './side.ts';
+export { unassignedWarnings } from './unassigned.ts';
 export { shadowedProblems, tieProblems, unservedWarnings } from './warnings.ts';

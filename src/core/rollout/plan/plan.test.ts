@@ -107,6 +107,18 @@ test('plan: rollouts.yml moves a gateway in istio-system only if it names the na
   assert.match(JSON.stringify(problems), /gateway-unassigned.*: istio-system\/Deployment\/gateway"/);
 });
 
+test('plan: an edit that gives an ambient namespace a revision gets a warning', () => {
+  const namespaces = [{ name: 'mesh', labels: { 'istio.io/dataplane-mode': 'ambient' } }, { name: 'shop' }];
+  const read = parseSnapshot(JSON.stringify({ version: 1, namespaces }));
+  assert.ok(read.kind === 'valid');
+  const excluding = (names: string) => side('production: {1-25-2: 100}\n', undefined, `exclude: [${names}]\n`);
+  const warnings = (from: string, to: string) =>
+    plan({ from: excluding(from), to: excluding(to), inventory: read.value, nowMs: 0 })
+      .problems.filter(({ code }) => code === 'ambient-proxy')
+      .map(({ message }) => message.split(': ').at(-1));
+  assert.deepEqual([warnings('mesh, shop', ''), warnings('mesh, shop', 'mesh'), warnings('', '')], [['mesh'], [], []]);
+});
+
 test('plan: what an edit touches', () => {
   const made = planOf(side(`${two}pinned: {1-24-5: 100}\n`), side(`${two}pinned: {1-25-2: 100}\n`));
   assert.deepEqual(made.totals.moving, { namespaces: 1, workloads: 3, pods: 6, owners: ['payments', 'storage'] });

@@ -4,9 +4,10 @@
 import type { Problem } from '../../std/errors.ts';
 import { withoutUndefined } from '../../std/json.ts';
 import type { PromisedBound } from '../fleet/index.ts';
-import { type Inventory, workloadKey } from '../inventory/index.ts';
-import { isMeshedOrGateway, isUnassigned } from '../reach/index.ts';
+import type { Inventory } from '../inventory/index.ts';
+import { isUnassigned } from '../reach/index.ts';
 import type { Assignment, Resolver } from '../spec/index.ts';
+import { ambientWarnings } from './ambient.ts';
 import { boundOf, latestDateMs } from './bound.ts';
 import { type BucketChange, bucketChanges } from './buckets.ts';
 import { type LatePair, latePairs, latePods } from './late.ts';
@@ -30,6 +31,7 @@ import { meshedIn, type Scale, scaleOf, sizeOf } from './scale.ts';
 import { type ShareRow, shareRows } from './shares.ts';
 import { resolverOf, type Side } from './side.ts';
 import { type OtherSettings, sidecarChanges } from './sidecar-changes.ts';
+import { unassignedWarnings } from './unassigned.ts';
 import { unlabelledWarnings } from './unlabelled-pods.ts';
 import { warningsOf } from './warnings.ts';
 import { wayBackWarnings } from './way-back.ts';
@@ -138,8 +140,9 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
       shadowed,
       relabels,
       nextSteps,
-      unassigned: unassignedIn(inventory, after),
+      unassigned: unassignedWarnings(inventory.workloads, after.resolve),
       unlabelled: sides && unlabelledWarnings(inventory, sides),
+      ambient: ambientWarnings(inventory, { from: before, to: after }),
       wayBack: sides && wayBackWarnings(buckets, sides.from, sides.to),
       removedVersions: removedVersions(changes, versions, to.fleet, (inventory.machines ?? []).length > 0),
       needless: resolved.size > 0 ? { count: needless, of: 'namespace' } : needlessSlots(buckets),
@@ -177,14 +180,4 @@ function followersOf(inventory: Inventory, { resolve }: Resolver) {
   const ofPods = () => new Set(withSidecars.map(({ name }) => name)).difference(kept);
   const workloads = inventory.workloads.length === 0 ? [] : meshedIn(inventory, ofPods());
   return { shadowed, resolved, following, movable: { ...inventory, workloads } };
-}
-
-function unassignedIn({ workloads }: Inventory, { resolve }: Resolver): readonly string[] {
-  return workloads
-    .filter(
-      (workload) =>
-        isMeshedOrGateway({ ...workload, key: workloadKey(workload), isOutside: workload.outsideMesh }) &&
-        isUnassigned(resolve(workload.namespace)),
-    )
-    .map(workloadKey);
 }

@@ -7,7 +7,7 @@ import { pluralize } from '../../std/pluralize.ts';
 import { overridingLabelHint, revisionKey } from '../../workload/index.ts';
 import type { Fleet } from '../fleet/index.ts';
 import { type Inventory, type InventoryWorkload, resolveTag, servedLabels, workloadKey } from '../inventory/index.ts';
-import { injectorProblems, unassignedProblems, unreachedProblems, unservedBehindLabel } from '../reach/index.ts';
+import { injectorProblems, unreachedProblems, unservedBehindLabel } from '../reach/index.ts';
 import { type Assignment, percentText } from '../spec/index.ts';
 import { hiddenDefault } from './hidden-default.ts';
 import { lostPodWarnings } from './lost-pods.ts';
@@ -29,10 +29,10 @@ interface Findings {
   readonly shadowed: readonly Shadowed[];
   readonly relabels: readonly Relabel[];
   readonly nextSteps: ReadonlyMap<string, string> | undefined;
-  /** Workloads of the mesh whose namespace has no revision. */
-  readonly unassigned: readonly string[];
+  readonly unassigned: readonly Problem[];
   /** From `unlabelledWarnings`; undefined without earlier files. */
   readonly unlabelled: readonly Problem[] | undefined;
+  readonly ambient: readonly Problem[];
   readonly wayBack: readonly Problem[] | undefined;
   readonly removedVersions: readonly Problem[];
   /** Moves that the shares did not require. Without an inventory they are counted in slots. */
@@ -53,6 +53,7 @@ export function warningsOf(findings: Findings): readonly Problem[] {
     ...shadowedProblems(findings.shadowed, findings.to.fleet, findings),
     ...keptByLabel(findings),
     ...(findings.unlabelled ?? []),
+    ...findings.ambient,
     ...newlyExcluded(findings.moves),
     ...unservedWarnings(findings),
     ...hiddenDefault([...findings.resolved.values()], resolveTag('default', findings.revisions), findings.to.fleet),
@@ -60,7 +61,7 @@ export function warningsOf(findings: Findings): readonly Problem[] {
     // The label of a namespace decides about the proxy, but pods still get another label.
     ...lostPodWarnings(findings.workloads, (namespace) => findings.resolved.get(namespace)),
     ...unreachedProblems(findings.stuck),
-    ...unassignedProblems(findings.unassigned),
+    ...findings.unassigned,
   ];
 }
 
