@@ -77,7 +77,7 @@ export class Trial {
       ...(unreached && { unreached }),
       output: `${stdout}${stderr}`.slice(-4000),
     });
-    return [stderr.trim().split('\n').at(-1), unreached].filter(Boolean).join('; ');
+    return stderr.trim().split('\n').at(-1) ?? '';
   }
 }
 
