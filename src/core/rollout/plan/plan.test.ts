@@ -111,7 +111,7 @@ test('plan: an edit that gives an ambient namespace a revision gets a warning', 
   const namespaces = [{ name: 'mesh', labels: { 'istio.io/dataplane-mode': 'ambient' } }, { name: 'shop' }];
   const read = parseSnapshot(JSON.stringify({ version: 1, namespaces }));
   assert.ok(read.kind === 'valid');
-  const excluding = (names: string) => side('production: {1-25-2: 100}\n', undefined, `exclude: [${names}]\n`);
+  const excluding = (list: string) => side('production: {1-25-2: 100}\n', undefined, `exclude: [${list}]\n`);
   const warnings = (from: string, to: string) =>
     plan({ from: excluding(from), to: excluding(to), inventory: read.value, nowMs: 0 })
       .problems.filter(({ code }) => code === 'ambient-proxy')
