@@ -24,6 +24,18 @@ for (const [what, [part, answer, ofBridge], isRescue, isDefect] of [
     assert.equal(defect !== undefined, isDefect);
   });
 
+for (const [what, [part, answer, ofBridge], count] of [
+  ['a rejected listener', ['lds.update_rejected', '', 'listener_manager.lds.update_rejected: 1\n'], 1],
+  ['another address', address, 0],
+] as const)
+  test(`${what} is ${count === 0 ? 'not ' : ''}reported as a defect that a new pod would have too`, async (t) => {
+    const ports = (_: string, port: number, path: string) =>
+      Promise.resolve(path.includes(part) ? (port === 15000 ? answer : ofBridge) : '');
+    const report = t.mock.fn();
+    const { defect } = await new DefectCheck(ports, { isRescue: true }, report).check(bridge, own, [bridge]);
+    assert.deepEqual([defect !== undefined, report.mock.callCount()], [true, count]);
+  });
+
 test('if the old proxy is not ready, the label of the pod shows that it needs HBONE', async () => {
   const defectOf = async (labels: Record<string, string>, listeners: string) => {
     const check = new DefectCheck(() => Promise.resolve(listeners), { isRescue: true });

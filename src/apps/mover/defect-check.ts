@@ -3,8 +3,9 @@ import { type ProxyFacts, proxyName } from '../../core/sidecar/handover/index.ts
 import { isUnanswered, TransientError } from '../../core/std/errors.ts';
 import type { Labels } from '../../core/workload/index.ts';
 import { findSidecarEndpointDefect } from '../shared/endpoint-defects.ts';
-import { findInPlaceDefect, findMissingTunnel, type ReadAdmin } from '../shared/proxy-defects.ts';
+import { findDefect, findInPlaceDefect, findMissingTunnel, type ReadAdmin } from '../shared/proxy-defects.ts';
 import type { Proxies } from '../shared/read-admin.ts';
+import type { MoveContext } from './move-context.ts';
 import { adminPortOf, type PodPorts } from './observe.ts';
 import { mostAttempts } from './pod-client.ts';
 
@@ -17,8 +18,10 @@ export class DefectCheck {
   readonly #move: Leniency;
   readonly #found = new Map<string, string | undefined>();
   readonly #attempts = new Map<string, number>();
+  readonly #onConfigDefect: MoveContext['onConfigDefect'];
 
-  constructor(ports: PodPorts, { isRescue, mayLoseHosts }: Leniency) {
+  constructor(ports: PodPorts, { isRescue, mayLoseHosts }: Leniency, onConfigDefect?: () => void) {
+    this.#onConfigDefect = onConfigDefect;
     this.#move = { isRescue, mayLoseHosts };
     this.#ports = ports;
   }
@@ -62,7 +65,10 @@ export class DefectCheck {
     const proxies = { old: readAdminOf(this.#ports, oldName), fresh: readAdminOf(this.#ports, name), ...this.#move };
     const old = recordUnanswered(proxies.old, errors);
     const own = oldName === proxyName ? old : readAdminOf(this.#ports, proxyName);
-    const defect = await findInPlaceDefect({ ...proxies, old }, own);
+    const both = { ...proxies, old };
+    const [ofConfig, inPlace] = await Promise.all([findDefect(both), findInPlaceDefect(both, own)]);
+    if (ofConfig !== undefined) this.#onConfigDefect?.();
+    const defect = ofConfig ?? inPlace;
     const [error] = errors;
     if (defect !== undefined || this.#move.isRescue === true) return defect;
     // This check can be slow, so it comes last. The pod's own proxy has the istiod of its bridge, and does not need it.

@@ -28,6 +28,8 @@ export interface MoveContext extends Access {
   readonly gate: RestartGate;
   readonly proven: ProvenProxies;
   readonly starts: StartLimit;
+  /** Called if a new proxy lacks configuration, which it would also lack in a new pod. */
+  readonly onConfigDefect?: (() => void) | undefined;
   readonly nowMs: () => number;
   readonly sleep: (ms: number) => Promise<void>;
 }

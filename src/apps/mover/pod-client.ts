@@ -3,6 +3,7 @@
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
+import { moverKey } from '../../core/workload/index.ts';
 import type { Cluster, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 import type { PodHttp, PodRequest } from '../../ports/pod-http.ts';
 import { loginHint } from '../shared/login-hint.ts';
@@ -45,6 +46,11 @@ export class PodClient {
   /** @param subresource with a leading slash */
   async patch(body: object, subresource = ''): Promise<void> {
     await patchAt(this.#access.cluster, this.#path + subresource, body);
+  }
+
+  /** Sets or removes the annotation by which the next leader finds the pod. */
+  async mark(value: 'moving' | 'bridged' | null): Promise<void> {
+    await this.patch({ metadata: { annotations: { [moverKey]: value } } });
   }
 
   async request(method: 'GET' | 'POST', port: number, path: string, onLines?: PodRequest['onLines']): Promise<string> {

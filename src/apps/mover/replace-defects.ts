@@ -40,7 +40,7 @@ export class SuccessorCheck {
     try {
       const { isRescue } = this.#old;
       const errors: TransientError[] = [];
-      const proxies = { old: this.#admin(reference), fresh: this.#admin(pod), isRescue };
+      const proxies = { old: this.#admin(reference), fresh: this.#admin(pod), isRescue, areOfTwoPods: true };
       const old = recordUnanswered(proxies.old, errors);
       const defect = (await findDefect({ ...proxies, old })) ?? (await findSidecarEndpointDefect(proxies));
       if (defect === undefined && errors[0] !== undefined && isRescue !== true) throw errors[0];

@@ -138,6 +138,16 @@ test('a sidecar must keep its certificates even if gateways may lose hosts', asy
   assert.match((await findDefect({ ...proxies, mayLoseHosts: true })) ?? '', /certificate for a\.test,/);
 });
 
+test('the certificate of a new pod may have another name, but none may be missing', async () => {
+  const proxyWith = (...hosts: string[]) =>
+    envoy({ active_secrets: named, certs: hosts.map((each) => host.replace('a.test', each)).join('') });
+  const isDefect = async (fresh: ReadAdmin, areOfTwoPods: boolean) =>
+    (await findDefect({ old: proxyWith('a.test', 'web-1.shop'), fresh, areOfTwoPods })) !== undefined;
+  assert.equal(await isDefect(proxyWith('a.test', 'web-2.shop'), true), false);
+  assert.equal(await isDefect(proxyWith('web-2.shop'), true), true);
+  assert.equal(await isDefect(proxyWith('a.test', 'web-2.shop'), false), true);
+});
+
 test('a line is passed once, even if many markers follow it', async () => {
   const lines: string[] = [];
   await followedBy(envoy({ '/': 'a\n! ! !\nb\nc\n!\n' }), /^\w$/, /!/)('/', (line) => lines.push(line));

@@ -62,10 +62,10 @@ export async function findSameHostDefect(proxies: Proxies): Promise<string | und
   return await firstOf(findDefect(proxies), findLostTunnel({ ...proxies, old: lenient(proxies.old) }));
 }
 
-/** `findDefect` for two proxies of one pod. `own` is the proxy that the injector added. */
+/** For two proxies of one pod: the defects that a new pod would not have. `own` is the proxy that the injector added. */
 export async function findInPlaceDefect(proxies: Proxies, own = proxies.old): Promise<string | undefined> {
   const both = { ...proxies, old: lenient(proxies.old) };
-  return await firstOf(findSameHostDefect(proxies), findAddressDefect(both, lenient(own)));
+  return await firstOf(findLostTunnel(both), findAddressDefect(both, lenient(own)));
 }
 
 /** A pod or WorkloadEntry keeps its label `networking.istio.io/tunnel`, so its callers continue to use HBONE. */
@@ -134,7 +134,7 @@ async function findUnloaded({ old, fresh }: Proxies, kind: keyof typeof uses): P
 }
 
 /** A gateway also gets ready without a certificate. Envoy lists a secret that it has rejected as active, but not among its certificates. */
-async function findUnusableSecret({ old, fresh, mayLoseHosts }: Proxies): Promise<string | undefined> {
+async function findUnusableSecret({ old, fresh, mayLoseHosts, areOfTwoPods }: Proxies): Promise<string | undefined> {
   const secrets = new Set(await namesOf(old, queries.secret));
   for (const own of ['default', 'ROOTCA']) secrets.delete(own);
   const missing = await without(secrets, fresh, queries.secret);
@@ -144,7 +144,14 @@ async function findUnusableSecret({ old, fresh, mayLoseHosts }: Proxies): Promis
   const hosts = await without(await namesOf(old, queries.host), fresh, queries.host);
   // The hosts of a secret that the new proxy does not need are missing too. Its listeners do not name these.
   const dropped = unused.size === 0 ? unused : await without(hosts, fresh, [listeners, /^ *"(.{1,256})",?$/gm]);
-  return describe('certificate for', hosts.difference(dropped)) ?? (await findSharedHost({ old, fresh }));
+  const lost = hosts.difference(dropped);
+  const isRenamed = areOfTwoPods === true && lost.size > 0 && (await countNewHosts({ old, fresh })) >= lost.size;
+  return (isRenamed ? undefined : describe('certificate for', lost)) ?? (await findSharedHost({ old, fresh }));
+}
+
+/** A certificate can have the name of its pod, as with SPIRE or cert-manager's CSI driver. A new pod then has another name in its place. */
+async function countNewHosts({ old, fresh }: Proxies): Promise<number> {
+  return (await without(await namesOf(fresh, queries.host), old, queries.host)).size;
 }
 
 /** Several servers can share a name, such as a wildcard. Envoy lists a certificate once for each server that can use it. */

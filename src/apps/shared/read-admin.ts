@@ -7,6 +7,8 @@ export type ReadAdmin = (path: string, onLines: (text: string) => void) => Promi
 export interface Proxies {
   readonly old: ReadAdmin;
   readonly fresh: ReadAdmin;
+  /** The new proxy is in a pod that replaces the old one. */
+  readonly areOfTwoPods?: boolean;
   /** The change is a way back, a rollback or a hold. */
   readonly isRescue?: boolean | undefined;
   /** The user accepts that a gateway loses ports and hosts on its way back. A proxy whose istiod is down still has the deleted ones. */

@@ -22,12 +22,12 @@ import { replacePod } from '../replace-pod.ts';
 import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
 import { chooseWay, isWebhookDown, refused, type WayContext } from './choose-way.ts';
-import { failed, gone, resultOf } from './result.ts';
+import { failed, gone, resultOf, withRevision } from './result.ts';
 import { type Failure, hasSecondWay, SecondWay } from './second-way.ts';
 
 export type PodMoverContext = WayContext & Pick<MoveContext, 'sleep'>;
 
-interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'> {
+interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'>, Pick<MoveContext, 'onConfigDefect'> {
   /** Called with true while the move waits for connections to end, or for a pod that is not ready. False: `replace` follows. */
   readonly onDraining: (isDraining: boolean) => void;
   /** Interrupts the move. The pod keeps its annotations, so that another call continues. */
@@ -79,13 +79,15 @@ export class PodMover {
 
   async #begin(client: PodClient, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
     const { ways } = options;
-    const earlier = hasSecondWay(move, ways) ? this.secondWay.earlierFailure(move) : undefined;
+    let mayReplace = hasSecondWay(move, ways);
+    const earlier = mayReplace ? this.secondWay.earlierFailure(move) : undefined;
     if (earlier !== undefined) return await this.#replaceAfter(earlier, pod, move, options);
     const choice = await chooseWay(this.#context, pod, { ...move, ways, isUrgent: isUrgent(move) });
     if (choice.kind === 'replace') return await this.#replace(move, move.to, options);
     if (choice.kind !== 'in-place') return choice;
-    const result = await this.#inPlaceOrFirst(client, choice.move, options);
-    if (result.kind !== 'failed' || !hasSecondWay(move, ways)) return result;
+    const onConfigDefect = (): void => void (mayReplace = false);
+    const result = await this.#inPlaceOrFirst(client, choice.move, { ...options, onConfigDefect });
+    if (result.kind !== 'failed' || !mayReplace) return result;
     const after = await client.read();
     if (after === undefined || isOver(after) || after.metadata.annotations?.[moverKey] !== undefined) return result;
     return await this.#replaceAfter(result, after, move, options);
@@ -125,7 +127,7 @@ export class PodMover {
         choice.move,
         wanted,
       );
-    await mark(client, choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);
+    await client.mark(choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);
     return choice.kind === 'replace' ? gone : choice;
   }
 
@@ -148,26 +150,31 @@ export class PodMover {
   }
 
   async #inPlace(client: PodClient, move: PodMove, options: MoveOptions): Promise<MoveResult> {
-    await mark(client, 'moving');
+    await client.mark('moving');
     const outcome = await this.#handOver(move, options);
     const after = await client.read();
     if (after !== undefined && !isOver(after) && outcome.kind !== 'gone' && outcome.kind !== 'taken-over')
-      await mark(client, outcome.kind === 'stays' || outcome.kind === 'stopped' ? 'bridged' : null);
+      await client.mark(outcome.kind === 'stays' || outcome.kind === 'stopped' ? 'bridged' : null);
     return resultOf(outcome, after, move);
   }
 
-  async #handOver(move: PodMove, { connectionsMs, onDraining, signal }: MoveOptions): Promise<Outcome> {
+  async #handOver(move: PodMove, options: MoveOptions): Promise<Outcome> {
+    const { connectionsMs, onDraining, onConfigDefect, signal } = options;
     const { cluster, nowMs } = this.#context;
     const used = this.#gates.get(move.namespace) ?? { gate: new RestartGate(cluster, move.namespace, nowMs), users: 0 };
     this.#gates.set(move.namespace, used);
     try {
       if (used.users++ === 0) await used.gate.restoreAll();
       const policy = { ...usualPolicy, connectionsMs };
-      return await movePod({ ...this.#context, ...this.#shared, policy, gate: used.gate }, move, (step) => {
-        // Other steps can repair the pod or end its move.
-        if (['wait', 'close', 'restart'].includes(step.kind)) signal.throwIfAborted();
-        if (step.kind === 'wait' && step.isLong === true) onDraining(true);
-      });
+      return await movePod(
+        { ...this.#context, ...this.#shared, policy, onConfigDefect, gate: used.gate },
+        move,
+        (step) => {
+          // Other steps can repair the pod or end its move.
+          if (['wait', 'close', 'restart'].includes(step.kind)) signal.throwIfAborted();
+          if (step.kind === 'wait' && step.isLong === true) onDraining(true);
+        },
+      );
     } catch (error) {
       if (error instanceof UsageError) return { kind: 'stopped', because: error.message };
       throw error;
@@ -187,12 +194,4 @@ export class PodMover {
     if (outcome.kind === 'refused') return { ...refused('replace', outcome), pauseMs: outcome.pauseMs };
     return outcome.kind === 'done' ? { ...outcome, kind: 'moved', way: 'replace' } : gone;
   }
-}
-
-async function mark(client: PodClient, value: 'moving' | 'bridged' | null): Promise<void> {
-  await client.patch({ metadata: { annotations: { [moverKey]: value } } });
-}
-
-function withRevision(result: MoveResult, { destination: { revision: to } }: PodMove, wanted: string): MoveResult {
-  return result.kind !== 'later' && to !== wanted ? { ...result, to } : result;
 }

@@ -30,3 +30,12 @@ function resultOfEnd(pod: Pod, { isRescue = false }: Pick<PodMove, 'isRescue'>):
   if (end.kind !== 'stopped' || isRescue || isDisrupted(pod)) return gone;
   return { ...failed('in-place', end.because), hasEnded: true };
 }
+
+/** Names the revision of an earlier move that had to be finished first. */
+export function withRevision(
+  result: MoveResult,
+  { destination: { revision: to } }: PodMove,
+  wanted: string,
+): MoveResult {
+  return result.kind !== 'later' && to !== wanted ? { ...result, to } : result;
+}
