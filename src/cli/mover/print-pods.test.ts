@@ -43,26 +43,41 @@ test('a failed workload has its failure instead of a way, and a StatefulSet with
   assert.match(output, /WAY\nstopped +web\/StatefulSet\/db .* failed: db-0: no image\n$/);
 });
 
-test('the dry run shows what replace does once Krispr has read the edit', async () => {
+/** The output for a pod of a Deployment. New pods get `b` only if they skip Krispr. */
+async function printOne(reason: string, ways: readonly string[]): Promise<string> {
   const { pod, context } = replaceable(injected('a', '1.25.2'));
   const send = async (request: ClusterRequest) => {
-    if (request.path.endsWith('/pods/old')) return { status: 200, body: pod };
-    if (!request.path.includes('/shop/')) return { status: 404, body: {} };
+    if (request.path.endsWith('/pods/old'))
+      return { status: 200, body: { ...injectedPod('a'), metadata: pod.metadata } };
+    if (request.path.includes('/meshes')) return { status: 404, body: {} };
     const skipsKrispr = /"istio.io\/rev":"b".*moved-proxy/.test(JSON.stringify(request.body ?? ''));
-    return skipsKrispr ? { status: 200, body: injected('b', '1.26.0') } : await context.cluster.send(request);
+    const isCreated = skipsKrispr && request.method === 'POST';
+    return isCreated ? { status: 200, body: injectedPod('b') } : await context.cluster.send(request);
   };
-  const move = { namespace: 'shop', kind: 'Deployment', name: 'web', from: 'a', to: 'b', reason: 'upgrade' };
+  const move = { namespace: 'shop', kind: 'Deployment', name: 'web', from: 'a', to: 'b', reason };
   const all = {
     ...context,
     cluster: { send },
-    readRules: () => ({ fleet: { ...defaultFleet, mover: { ...defaultFleet.mover, ways: ['replace'] } } }),
+    podHttp: () => Promise.resolve({ status: 503, body: '' }),
+    readMetrics: () => Promise.resolve(new Map()),
+    readRules: () => ({ fleet: { ...defaultFleet, mover: { ...defaultFleet.mover, ways } } }),
     readPending: () => Promise.resolve([{ ...move, pods: new Map([['old', 'old']]) }]),
   };
   let output = '';
   const io = { nowMs: () => 0, stdout: { write: (text: string) => (output += text) } };
   await printPods(all as unknown as Parameters<typeof printPods>[0], io as unknown as Io);
-  assert.match(output, /none: new pods get a, not b, .*; once new pods get b: replace: can lose requests/);
-});
+  return output;
+}
+
+for (const [reason, ways, expected] of [
+  ['upgrade', ['replace'], /none: new pods get a, not b, .*; once new pods get b: replace: can lose requests/],
+  ['held', ['in-place', 'replace'], / in-place; if that fails, replace: can lose requests/],
+  ['held', ['in-place'], / in-place\n/],
+  ['upgrade', ['in-place', 'replace'], / in-place\n/],
+] as const)
+  test(`the dry run shows when replace can follow: ${reason} with ${ways.join(', ')}`, async () => {
+    assert.match(await printOne(reason, ways), expected);
+  });
 
 const lifecycle = { preStop: { sleep: { seconds: 5 } } };
 for (const [container, expected] of [

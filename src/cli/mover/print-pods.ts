@@ -4,6 +4,7 @@ import { sendTo } from '../../apps/mover/pod-client.ts';
 import { chooseWay, type WayContext } from '../../apps/mover/pods/choose-way.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
 import { readMesh } from '../../apps/mover/pods/mesh.ts';
+import { hasSecondWay } from '../../apps/mover/pods/second-way.ts';
 import { isFailure, isMeshPaused, type Stop } from '../../core/progress/index.ts';
 import { forecastMoves, isUrgent, type MoveRules, type Pending, stopKey } from '../../core/progress/moves/index.ts';
 import type { Way } from '../../core/rollout/fleet/index.ts';
@@ -73,7 +74,9 @@ async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]
     hasBegun,
     ways: hasBegun ? (['in-place'] as const) : ways,
   };
-  return await describeWay(context, pod, request);
+  const way = await describeWay(context, pod, request);
+  const mayReplace = way === 'in-place' && hasSecondWay(pending, request.ways);
+  return mayReplace ? `${way}; if that fails, ${describeReplace(pod)}` : way;
 }
 
 /** The edit of a dry run may not have reached Krispr yet. Until then, `replace` is refused. */

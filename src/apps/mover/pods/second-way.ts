@@ -1,5 +1,5 @@
 // Tries `replace` after a hold or a rollback has failed in place. Some failures happen only in place, for example if the two revisions have different DNS addresses.
-import { isUrgent, type Move, type MoveResult } from '../../../core/progress/moves/index.ts';
+import { isUrgent, type Move, type MoveResult, type Pending } from '../../../core/progress/moves/index.ts';
 import { adviceToAdd, type Way } from '../../../core/rollout/fleet/index.ts';
 import { workloadKey } from '../../../core/rollout/inventory/index.ts';
 import type { Pod } from '../../../core/sidecar/handover/index.ts';
@@ -10,7 +10,7 @@ export type Failure = Extract<MoveResult, { readonly remedy: string }>;
 /** Longer than the longest back-off. Without a try for this time, the hold or the rollback has ended. */
 const keepMs = 7_200_000;
 
-export function hasSecondWay(move: Move, ways: readonly Way[]): boolean {
+export function hasSecondWay(move: Pending, ways: readonly Way[]): boolean {
   return move.kind === 'Deployment' && ways.includes('replace') && (isUrgent(move) || move.isBackward === true);
 }
 
