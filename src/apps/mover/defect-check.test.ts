@@ -24,16 +24,17 @@ for (const [what, [part, answer, ofBridge], isRescue, isDefect] of [
     assert.equal(defect !== undefined, isDefect);
   });
 
-for (const [what, [part, answer, ofBridge], count] of [
-  ['a rejected listener', ['lds.update_rejected', '', 'listener_manager.lds.update_rejected: 1\n'], 1],
-  ['another address', address, 0],
+for (const [what, [part, answer, ofBridge], kind] of [
+  ['a rejected listener', ['lds.update_rejected', '', 'listener_manager.lds.update_rejected: 1\n'], 'configuration'],
+  ['another address', address, 'in-place'],
 ] as const)
-  test(`${what} is ${count === 0 ? 'not ' : ''}reported as a defect that a new pod would have too`, async (t) => {
+  test(`${what} is reported as a defect of the kind ${kind}`, async () => {
     const ports = (_: string, port: number, path: string) =>
       Promise.resolve(path.includes(part) ? (port === 15000 ? answer : ofBridge) : '');
-    const report = t.mock.fn();
+    const kinds: string[] = [];
+    const report = (each: string) => void kinds.push(each);
     const { defect } = await new DefectCheck(ports, { isRescue: true }, report).check(bridge, own, [bridge]);
-    assert.deepEqual([defect !== undefined, report.mock.callCount()], [true, count]);
+    assert.deepEqual([defect !== undefined, kinds], [true, [kind]]);
   });
 
 test('if the old proxy is not ready, the label of the pod shows that it needs HBONE', async () => {

@@ -18,10 +18,10 @@ export class DefectCheck {
   readonly #move: Leniency;
   readonly #found = new Map<string, string | undefined>();
   readonly #attempts = new Map<string, number>();
-  readonly #onConfigDefect: MoveContext['onConfigDefect'];
+  readonly #onDefect: MoveContext['onDefect'];
 
-  constructor(ports: PodPorts, { isRescue, mayLoseHosts }: Leniency, onConfigDefect?: () => void) {
-    this.#onConfigDefect = onConfigDefect;
+  constructor(ports: PodPorts, { isRescue, mayLoseHosts }: Leniency, onDefect?: MoveContext['onDefect']) {
+    this.#onDefect = onDefect;
     this.#move = { isRescue, mayLoseHosts };
     this.#ports = ports;
   }
@@ -67,17 +67,22 @@ export class DefectCheck {
     const own = oldName === proxyName ? old : readAdminOf(this.#ports, proxyName);
     const both = { ...proxies, old };
     const [ofConfig, inPlace] = await Promise.all([findDefect(both), findInPlaceDefect(both, own)]);
-    if (ofConfig !== undefined) this.#onConfigDefect?.();
-    const defect = ofConfig ?? inPlace;
+    const defect = this.#report(ofConfig, 'configuration') ?? this.#report(inPlace, 'in-place');
     const [error] = errors;
     if (defect !== undefined || this.#move.isRescue === true) return defect;
     // This check can be slow, so it comes last. The pod's own proxy has the istiod of its bridge, and does not need it.
-    if (error === undefined) return name === proxyName ? undefined : await findSidecarEndpointDefect(proxies);
+    if (error === undefined)
+      return name === proxyName ? undefined : this.#report(await findSidecarEndpointDefect(proxies), 'configuration');
     const attempts = (this.#attempts.get(name) ?? 0) + 1;
     this.#attempts.set(name, attempts);
     if (attempts < mostAttempts) throw error;
     // The restarted proxy has the configuration of the bridge, which was checked.
     return name === proxyName ? undefined : `the new proxy could not be compared with the old one: ${error.message}`;
+  }
+
+  #report(defect: string | undefined, kind: 'configuration' | 'in-place'): string | undefined {
+    if (defect !== undefined) this.#onDefect?.(kind);
+    return defect;
   }
 }
 

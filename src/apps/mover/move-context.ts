@@ -28,8 +28,8 @@ export interface MoveContext extends Access {
   readonly gate: RestartGate;
   readonly proven: ProvenProxies;
   readonly starts: StartLimit;
-  /** Called if a new proxy lacks configuration, which it would also lack in a new pod. */
-  readonly onConfigDefect?: (() => void) | undefined;
+  /** Called as soon as a comparison has found a defect. The proxy of a new pod would also have one of the configuration. */
+  readonly onDefect?: ((kind: 'configuration' | 'in-place') => void) | undefined;
   readonly nowMs: () => number;
   readonly sleep: (ms: number) => Promise<void>;
 }

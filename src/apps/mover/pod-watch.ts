@@ -43,7 +43,7 @@ export class PodWatch {
     this.#observer = new Observer(ports, move.destination, context.nowMs);
     this.#readiness = new Readiness(context, move);
     this.#agents = new AgentCheck(ports, move);
-    this.#defects = new DefectCheck(ports, move, context.onConfigDefect);
+    this.#defects = new DefectCheck(ports, move, context.onDefect);
   }
 
   async observe(pod: Pod, call: Call): Promise<HandoverFacts> {

@@ -16,7 +16,7 @@ test('a refused replacement has the hint of its refusal', async () => {
 });
 
 /** A released pod and its ready successor. The ReplicaSet adopts the pod as soon as that has its label again. */
-function released(more: object = {}, isReady = true) {
+function released(more: object = {}, isReady = true, isOtherReady = true) {
   const record = {
     uid: 'old',
     deployment: 'web',
@@ -32,7 +32,10 @@ function released(more: object = {}, isReady = true) {
     ownerReferences: [],
     annotations: { [replacedKey]: JSON.stringify(record) },
   });
-  const others = [podOf('other'), podOf('new', true, { annotations: { [injectionStatusKey]: '{"revision":"b"}' } })];
+  const others = [
+    podOf('other', isOtherReady),
+    podOf('new', true, { annotations: { [injectionStatusKey]: '{"revision":"b"}' } }),
+  ];
   const { set, replicas } = example({ pod, others });
   const evicted: string[] = [];
   const send: Cluster['send'] = ({ method, path, body }) => {
@@ -80,6 +83,13 @@ test('the successor of a pod that is not ready is compared with a ready pod', as
   const old = { namespace: 'shop', name: 'old', uid: 'old', to: undefined };
   const { kind } = await replacePod({ cluster, podHttp, nowMs: () => 0, sleep: async () => {} }, old);
   assert.deepEqual([kind, evicted], ['failed', ['new']]);
+});
+
+test('the only ready pod of a Deployment is not checked, so it is never evicted', async () => {
+  const { cluster, evicted } = released({ isRescue: true, others: 0 }, false, false);
+  const old = { namespace: 'shop', name: 'old', uid: 'old', to: undefined };
+  await replacePod({ cluster, podHttp: () => assert.fail(), nowMs: () => 0, sleep: async () => {} }, old);
+  assert.deepEqual(evicted, ['old']);
 });
 
 test('a replacement that has begun repeats failed requests, and remembers the defect of its new pod', async () => {

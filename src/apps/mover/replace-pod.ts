@@ -128,7 +128,7 @@ async function proceed(
   const defect = await successors?.check(fresh, { namespace: old.namespace, name, uid });
   // The check takes time, so the pods are counted again before an eviction.
   if (defect === undefined) return undefined;
-  // The old pod still serves, so the Deployment can do without this one.
+  // A pod of the old revision still serves, so the Deployment can do without this one.
   await perform(cluster, fresh, { kind: 'evict', ifDenied: { kind: 'delete' } });
   return await perform(cluster, old, defectStep(pod, defect));
 }

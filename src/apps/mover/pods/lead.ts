@@ -88,6 +88,7 @@ class Leader {
     const mesh = await readOrCreateMesh(cluster);
     const rules = { ...readRules(), isPaused: isMeshPaused(mesh) };
     const pending = await readPending(rules);
+    this.#mover.secondWay.keepOnly(pending);
     const [schedule, moves] = nextMoves(rules, this.#scheduleFor(mesh), pending, nowMs());
     this.#state = { mesh, schedule, passedMs: nowMs() };
     for (const move of recalledMoves(schedule, pending))
@@ -99,7 +100,7 @@ class Leader {
     const { schedule = firstSchedule(mesh.status?.mover, this.#context.nowMs()), mesh: seen } = this.#state ?? {};
     const wasDeleted = seen !== undefined && seen.metadata.uid !== mesh.metadata.uid;
     if (!wasDeleted && !isResumed(mesh, seen?.metadata.generation)) return schedule;
-    this.#mover.secondWay.forgetFailures();
+    this.#mover.secondWay.keepOnly([]);
     return { ...forgetFailures(schedule), ...(wasDeleted && { waves: [] }) };
   }
 

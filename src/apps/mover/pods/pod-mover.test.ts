@@ -169,6 +169,6 @@ for (const [reason, way, isTried] of [
     ways.push(way);
     const marks: boolean[] = [];
     const result = await move({ reason, to: 'new', kind: 'Deployment' }, (isDraining) => void marks.push(isDraining));
-    assert.match(JSON.stringify(result), isTried ? /"refused".*; replace: only pods/ : /"failed"/);
+    assert.match(JSON.stringify(result), isTried ? /"failed".*; replace: only pods/ : /"failed"(?!.*; replace)/);
     assert.equal(marks.at(-1) === false, isTried);
   });

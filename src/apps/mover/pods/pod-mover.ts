@@ -27,8 +27,8 @@ import { type Failure, hasSecondWay, SecondWay } from './second-way.ts';
 
 export type PodMoverContext = WayContext & Pick<MoveContext, 'sleep'>;
 
-interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'>, Pick<MoveContext, 'onConfigDefect'> {
-  /** Called with true while the move waits for connections to end, or for a pod that is not ready. False: `replace` follows. */
+interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'>, Pick<MoveContext, 'onDefect'> {
+  /** Called with true while the move waits for connections to end, or for a pod that is not ready. False: the pod needs its turn again. */
   readonly onDraining: (isDraining: boolean) => void;
   /** Interrupts the move. The pod keeps its annotations, so that another call continues. */
   readonly signal: AbortSignal;
@@ -79,15 +79,18 @@ export class PodMover {
 
   async #begin(client: PodClient, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
     const { ways } = options;
-    let mayReplace = hasSecondWay(move, ways);
+    const mayReplace = hasSecondWay(move, ways);
     const earlier = mayReplace ? this.secondWay.earlierFailure(move) : undefined;
     if (earlier !== undefined) return await this.#replaceAfter(earlier, pod, move, options);
     const choice = await chooseWay(this.#context, pod, { ...move, ways, isUrgent: isUrgent(move) });
     if (choice.kind === 'replace') return await this.#replace(move, move.to, options);
     if (choice.kind !== 'in-place') return choice;
-    const onConfigDefect = (): void => void (mayReplace = false);
-    const result = await this.#inPlaceOrFirst(client, choice.move, { ...options, onConfigDefect });
-    if (result.kind !== 'failed' || !mayReplace) return result;
+    const defects = new Set<string>();
+    // While a bridge with a defect drains, no other pod of the workload may get one.
+    const onDraining = (): void => options.onDraining(defects.size === 0);
+    const watched = { ...options, onDraining, onDefect: (kind: string) => void defects.add(kind) };
+    const result = await this.#inPlaceOrFirst(client, choice.move, watched);
+    if (result.kind !== 'failed' || !mayReplace || defects.has('configuration')) return result;
     const after = await client.read();
     if (after === undefined || isOver(after) || after.metadata.annotations?.[moverKey] !== undefined) return result;
     return await this.#replaceAfter(result, after, move, options);
@@ -159,22 +162,18 @@ export class PodMover {
   }
 
   async #handOver(move: PodMove, options: MoveOptions): Promise<Outcome> {
-    const { connectionsMs, onDraining, onConfigDefect, signal } = options;
+    const { connectionsMs, onDraining, onDefect, signal } = options;
     const { cluster, nowMs } = this.#context;
     const used = this.#gates.get(move.namespace) ?? { gate: new RestartGate(cluster, move.namespace, nowMs), users: 0 };
     this.#gates.set(move.namespace, used);
     try {
       if (used.users++ === 0) await used.gate.restoreAll();
       const policy = { ...usualPolicy, connectionsMs };
-      return await movePod(
-        { ...this.#context, ...this.#shared, policy, onConfigDefect, gate: used.gate },
-        move,
-        (step) => {
-          // Other steps can repair the pod or end its move.
-          if (['wait', 'close', 'restart'].includes(step.kind)) signal.throwIfAborted();
-          if (step.kind === 'wait' && step.isLong === true) onDraining(true);
-        },
-      );
+      return await movePod({ ...this.#context, ...this.#shared, policy, onDefect, gate: used.gate }, move, (step) => {
+        // Other steps can repair the pod or end its move.
+        if (['wait', 'close', 'restart'].includes(step.kind)) signal.throwIfAborted();
+        if (step.kind === 'wait' && step.isLong === true) onDraining(true);
+      });
     } catch (error) {
       if (error instanceof UsageError) return { kind: 'stopped', because: error.message };
       throw error;

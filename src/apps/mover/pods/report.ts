@@ -33,7 +33,7 @@ export async function reportMove(context: ReportContext, move: Move, result: Mov
 function remarkOf({ staysBecause, uncheckedBecause, earlierFailure }: Extract<MoveResult, { kind: 'moved' }>): string {
   return [
     uncheckedBecause &&
-      `. The proxy of its new pod was not checked, because port forwarding failed: ${uncheckedBecause}`,
+      `. The proxy of its new pod was not checked, because a proxy did not answer: ${uncheckedBecause}`,
     staysBecause && `. A second proxy stays, because ${staysBecause}`,
     earlierFailure && `. A move in place had failed: ${earlierFailure}`,
   ].join('');

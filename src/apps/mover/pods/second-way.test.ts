@@ -13,13 +13,12 @@ const moved: MoveResult = { kind: 'moved', way: 'replace' };
 /** @param status that of the dry run of a new pod */
 function secondWay(status = 200) {
   const { pod, context } = replaceable(injected('b', '1.26.0'));
-  const clock = { nowMs: 0 };
   const send = async (request: ClusterRequest) =>
     request.method === 'POST' && status !== 200
       ? { status, body: { message: 'exceeded quota' } }
       : await context.cluster.send(request);
-  const way = new SecondWay({ ...context, cluster: { ...context.cluster, send }, nowMs: () => clock.nowMs });
-  return { way, clock, run: (result: MoveResult) => way.run(pod, move, failure, async () => result) };
+  const way = new SecondWay({ ...context, cluster: { ...context.cluster, send } });
+  return { way, run: (result: MoveResult) => way.run(pod, move, failure, async () => result) };
 }
 
 const undone: MoveResult = { kind: 'refused', way: 'replace', because: 'undone', remedy: 'wait' };
@@ -27,6 +26,7 @@ const undone: MoveResult = { kind: 'refused', way: 'replace', because: 'undone',
 for (const [what, status, replaced, expected, isKept] of [
   ['succeeds', 200, moved, /"moved".*"earlierFailure":"first"/, true],
   ['exceeds a quota', 403, moved, /"refused".*first; replace: .*exceeded quota.*To try in place again/, true],
+  ['gets no answer', 500, moved, /"refused".*first; replace: /, true],
   ['is undone', 200, undone, /"refused".*first; replace: undone/, true],
   ['fails', 200, failed('replace', 'second'), /"failed".*first; replace: second/, false],
 ] as const)
@@ -36,18 +36,11 @@ for (const [what, status, replaced, expected, isKept] of [
     assert.equal(way.earlierFailure(move), isKept ? failure : undefined);
   });
 
-test('a failed request does not make the move in place repeat', async () => {
-  const { way, run } = secondWay(500);
-  await assert.rejects(run(moved));
+test('a failure is forgotten when its workload no longer moves to that revision', async () => {
+  const { way, run } = secondWay();
+  await run(undone);
+  way.keepOnly([move]);
   assert.equal(way.earlierFailure(move), failure);
-});
-
-test('a failure is forgotten after two hours without a try, and when the Mesh is resumed', async () => {
-  const { way, run, clock } = secondWay();
-  await run(undone);
-  clock.nowMs = 7_200_000;
-  assert.equal(way.earlierFailure(move), undefined);
-  await run(undone);
-  way.forgetFailures();
+  way.keepOnly([{ ...move, to: 'c' }]);
   assert.equal(way.earlierFailure(move), undefined);
 });

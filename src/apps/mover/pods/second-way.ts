@@ -1,14 +1,13 @@
 // Tries `replace` after a hold or a rollback has failed in place. Some failures happen only in place, for example if the two revisions have different DNS addresses.
 import { isUrgent, type Move, type MoveResult, type Pending } from '../../../core/progress/moves/index.ts';
+import { isLastingHint } from '../../../core/progress/replace/index.ts';
 import { adviceToAdd, type Way } from '../../../core/rollout/fleet/index.ts';
 import { workloadKey } from '../../../core/rollout/inventory/index.ts';
 import type { Pod } from '../../../core/sidecar/handover/index.ts';
-import { chooseWay, type WayContext } from './choose-way.ts';
+import { TransientError } from '../../../core/std/errors.ts';
+import { chooseWay, refused, type WayContext } from './choose-way.ts';
 
 export type Failure = Extract<MoveResult, { readonly remedy: string }>;
-
-/** Longer than the longest back-off. Without a try for this time, the hold or the rollback has ended. */
-const keepMs = 7_200_000;
 
 export function hasSecondWay(move: Pending, ways: readonly Way[]): boolean {
   return move.kind === 'Deployment' && ways.includes('replace') && (isUrgent(move) || move.isBackward === true);
@@ -17,7 +16,7 @@ export function hasSecondWay(move: Pending, ways: readonly Way[]): boolean {
 export class SecondWay {
   readonly #context: WayContext;
   /** By workload and revision. These workloads must not repeat their move in place, because each failure can lose connections. */
-  readonly #failures = new Map<string, { readonly failure: Failure; readonly triedMs: number }>();
+  readonly #failures = new Map<string, Failure>();
 
   constructor(context: WayContext) {
     this.#context = context;
@@ -25,24 +24,26 @@ export class SecondWay {
 
   /** The failure in place of a pod of the same workload. */
   earlierFailure(move: Move): Failure | undefined {
-    const { failure, triedMs = 0 } = this.#failures.get(keyOf(move)) ?? {};
-    return this.#context.nowMs() - triedMs < keepMs ? failure : undefined;
+    return this.#failures.get(keyOf(move));
   }
 
-  /** All workloads begin in place again. */
-  forgetFailures(): void {
-    this.#failures.clear();
+  /** All other workloads begin in place again. */
+  keepOnly(pending: readonly Pending[]): void {
+    if (this.#failures.size === 0) return;
+    const keys = new Set(pending.map(keyOf));
+    for (const key of this.#failures.keys()) if (!keys.has(key)) this.#failures.delete(key);
   }
 
-  /** Calls `replace` if that way is possible now. A refusal stays a refusal, so the mover tries `replace` again. */
+  /** Calls `replace` if that way is possible now. After a refusal that can end by itself, the mover tries `replace` again. */
   async run(pod: Pod, move: Move, failure: Failure, replace: () => Promise<MoveResult>): Promise<MoveResult> {
-    this.#failures.set(keyOf(move), { failure, triedMs: this.#context.nowMs() });
-    const choice = await chooseWay(this.#context, pod, { ...move, ways: ['replace'], isUrgent: isUrgent(move) });
+    this.#failures.set(keyOf(move), failure);
+    const request = { ...move, ways: ['replace'], isUrgent: isUrgent(move) } as const;
+    const choice = await chooseWay(this.#context, pod, request).catch(refuseAfterError);
     const result = 'because' in choice ? choice : await replace();
-    if (result.kind === 'later') return result;
     if (result.kind === 'moved') return { ...result, earlierFailure: failure.because };
     const because = `${failure.because}; replace: ${result.because}`;
-    if (result.kind === 'failed') {
+    if (result.kind === 'later') return { ...result, because };
+    if (result.kind === 'failed' || isLastingHint(result.remedy)) {
       this.#failures.delete(keyOf(move));
       return { ...failure, because };
     }
@@ -51,4 +52,10 @@ export class SecondWay {
   }
 }
 
-const keyOf = (move: Move): string => `${workloadKey(move)} ${move.to}`;
+const keyOf = (move: Pending): string => `${workloadKey(move)} ${move.to}`;
+
+function refuseAfterError(error: unknown): Failure {
+  if (error instanceof TransientError)
+    return refused('replace', { because: error.message, hint: 'wait for the next try' });
+  throw error;
+}

@@ -11,6 +11,7 @@ export {
   claimsOf,
   dependsOnHash,
   evictsUnready,
+  isLastingHint,
   newPodOf,
   notDeployment,
   selectingRefusal,

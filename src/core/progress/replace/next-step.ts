@@ -119,12 +119,12 @@ function hasOnlyOtherProxies(observed: Remaining, record: Replacement): boolean 
 /** A scale-up can add hundreds of pods. */
 const mostSuccessors = 5;
 
-/** The ready new pods whose proxies must be as good as that of `referenceOf`. */
+/** The ready new pods whose proxies must be as good as that of `referenceOf`. None if that is not ready, because any ready pod is then better. */
 export function successorsOf(observed: Remaining): readonly Pod[] {
   const { pod, isRecalled = false } = observed;
   const record = replacementOf(pod);
   const isReleased = ownerOf(pod) === undefined && pod.metadata.labels?.[hashKey] === undefined;
-  if (record === undefined || !isReleased || isRecalled) return [];
+  if (record === undefined || !isReleased || isRecalled || !isPodReady(referenceOf(observed))) return [];
   const isSuccessor = (each: Pod): boolean =>
     isPodReady(each) && revisionName(proxyRevision(each.metadata) ?? '') === record.to;
   return newPodsOf(observed, record)

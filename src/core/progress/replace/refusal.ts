@@ -15,6 +15,9 @@ import { hashKey, isRecordable } from './record.ts';
 
 const hint = `restart the workload${adviceToAdd['in-place']}`;
 
+/** Whether a refusal with this hint lasts until the workload's owner changes the workload. */
+export const isLastingHint = (text: string): boolean => text === hint;
+
 export const notDeployment: Refusal = { because: 'only pods that a Deployment has created can be replaced', hint };
 
 /** Volumes without a claim that only one node can write to. */
