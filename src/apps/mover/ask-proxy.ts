@@ -1,8 +1,10 @@
 // Asks the Envoy of a pod about obstacles to a move that the pod's spec does not show.
 import {
+  acceptsHbone,
   type Destination,
   hasMemoryLimit,
   hasRunningBridge,
+  idleTunnels,
   isDrained,
   isGateway,
   type MemoryUse,
@@ -10,8 +12,9 @@ import {
   proxyName,
   proxyStatusOf,
   readProxySize,
+  tunnelQuery,
 } from '../../core/sidecar/handover/index.ts';
-import { isUnanswered, TransientError, UsageError } from '../../core/std/errors.ts';
+import { isUnanswered, type Problem, TransientError, UsageError } from '../../core/std/errors.ts';
 import { runsWasm } from '../shared/wasm-defects.ts';
 import { adminPortOf, Observer } from './observe.ts';
 import { mostAttempts, type PodClient } from './pod-client.ts';
@@ -50,6 +53,10 @@ export class ProxyQuestions {
     if (!isGateway(this.#pod) || hasRunningBridge(this.#pod) || isDrained(this.#pod)) return undefined;
     const hasQuic = /^udp_/m.test(await this.#ask('/listeners'));
     return hasQuic ? 'it serves HTTP/3, and would accept no such connections while its old proxy drains' : undefined;
+  }
+
+  async readTunnelWarnings(namespace: string): Promise<readonly Problem[]> {
+    return acceptsHbone(this.#pod) ? idleTunnels(await this.#ask(tunnelQuery), namespace) : [];
   }
 
   /** Whether a proxy of the destination accepts connections, so that the move needs no further bridge. False if the proxies do not answer. */

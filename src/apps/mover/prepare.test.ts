@@ -508,3 +508,25 @@ test('the mover gives a returning pod the present image of its first revision, o
   assert.equal(await imageWith('b-2', { mayRenew: true }), 'proxyv2:unfixed');
   assert.equal(await imageWith('a-1', {}), 'proxyv2:unfixed');
 });
+
+const tunnel = (options: object): string =>
+  JSON.stringify({ configs: [{ name: 'connect_terminate', stream_idle_timeout: '1s', ...options }] }, undefined, 1);
+const closingAfter = (time: string): string => tunnel({ common_http_protocol_options: { idle_timeout: time } });
+
+for (const [what, body, isWarned] of [
+  ['has no listener for it', '{}', false],
+  ['keeps idle tunnels', tunnel({}), true],
+  ['never closes them', closingAfter('0s'), true],
+  ['closes them too late', closingAfter('3s'), true],
+  ['closes them in time', closingAfter('1.500s'), false],
+] as const)
+  test(`a proxy with HBONE that ${what} moves ${isWarned ? 'with' : 'without'} a warning of idle tunnels`, async () => {
+    const pod = JSON.parse(
+      JSON.stringify(old).replace('"env":[', '$&{"name":"ISTIO_META_ENABLE_HBONE","value":"true"},'),
+    );
+    const podHttp: PodHttp = ({ path }) =>
+      Promise.resolve(path.endsWith('connect_terminate') ? { status: 200, body } : { status: 503, body: '' });
+    const prepared = await prepare(pod, 'b-2', { isBack: false, podHttp });
+    assert.ok(prepared.kind === 'moves');
+    assert.equal(JSON.stringify(prepared.warnings).includes('tunnels-stay-open'), isWarned);
+  });

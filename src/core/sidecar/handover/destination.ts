@@ -128,7 +128,11 @@ export function incompatibility(pod: Pod, injected: Pod): string | undefined {
 
 /** Whether the pod accepts HBONE and a new pod would not. Callers continue to use it, so a move in place fails unless the new istiod supports it. */
 export function dropsHbone(pod: Pod, injected: Pod): boolean {
-  return isSwitchedOn(pod, 'ISTIO_META_ENABLE_HBONE') && !isSwitchedOn(injected, 'ISTIO_META_ENABLE_HBONE');
+  return acceptsHbone(pod) && !acceptsHbone(injected);
+}
+
+export function acceptsHbone(pod: Pod): boolean {
+  return isSwitchedOn(pod, 'ISTIO_META_ENABLE_HBONE');
 }
 
 /** The dry run does not show this, because the first injector has replaced the annotation. */

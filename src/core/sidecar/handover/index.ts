@@ -21,6 +21,7 @@ export {
   listenersOf,
 } from './delayed-close.ts';
 export {
+  acceptsHbone,
   asCreated,
   asNewPod,
   destinationOf,
@@ -50,6 +51,7 @@ export {
   passingFailure,
   restartFailure,
 } from './facts.ts';
+export { idleTunnels, tunnelQuery } from './idle-tunnels.ts';
 export { hasKubeletSeen, imageFacts } from './kubelet-lag.ts';
 export { hasApplicationFailed, hasApplicationSucceeded, isDisrupted, isProxyLeftOver } from './left-over.ts';
 export { invalidLinger, lingerMsOf } from './linger.ts';
