@@ -8,9 +8,9 @@ import type { ApiServer } from '../../ports/cluster.ts';
 import { NamespaceRisks } from '../shared/change/namespace-risks.ts';
 import type { Target } from '../shared/change/namespace-sidecars.ts';
 import { newDifferenceReader } from '../shared/change/revision-differences.ts';
+import { newSlowClientsReader } from '../shared/change/slow-clients.ts';
 import { inBatches } from '../shared/in-batches.ts';
 import { warnOfSkippedChecks } from '../shared/warn-of-skipped-checks.ts';
-import { newSlowClientsReader } from './slow-clients.ts';
 
 export interface Candidate {
   readonly pod: Pod;

@@ -45,11 +45,16 @@ test('a failed workload has its failure instead of a way, and a StatefulSet with
 
 /** The output for a pod of a Deployment. New pods get `b` only if they skip Krispr. */
 async function printOne(reason: string, ways: readonly string[]): Promise<string> {
+  return (await printBoth(reason, ways)).output;
+}
+
+async function printBoth(reason: string, ways: readonly string[]) {
   const { pod, context } = replaceable(injected('a', '1.25.2'));
   const send = async (request: ClusterRequest) => {
     if (request.path.endsWith('/pods/old'))
       return { status: 200, body: { ...injectedPod('a'), metadata: pod.metadata } };
     if (request.path.includes('/meshes')) return { status: 404, body: {} };
+    if (/\/(?:configmaps|mutatingwebhookconfigurations|envoyfilters)\b/.test(request.path)) return { status: 200, body: { items: [] } };
     const skipsKrispr = /"istio.io\/rev":"b".*moved-proxy/.test(JSON.stringify(request.body ?? ''));
     const isCreated = skipsKrispr && request.method === 'POST';
     return isCreated ? { status: 200, body: injectedPod('b') } : await context.cluster.send(request);
@@ -63,11 +68,18 @@ async function printOne(reason: string, ways: readonly string[]): Promise<string
     readRules: () => ({ fleet: { ...defaultFleet, mover: { ...defaultFleet.mover, ways } } }),
     readPending: () => Promise.resolve([{ ...move, pods: new Map([['old', 'old']]) }]),
   };
-  let output = '';
-  const io = { nowMs: () => 0, stdout: { write: (text: string) => (output += text) } };
+  let [output, warnings] = ['', ''];
+  const stderr = { write: (text: string) => (warnings += text) };
+  const io = { nowMs: () => 0, stdout: { write: (text: string) => (output += text) }, stderr };
   await printPods(all as unknown as Parameters<typeof printPods>[0], io as unknown as Io);
-  return output;
+  return { output, warnings };
 }
+
+test('the dry run warns of what a move in place can cut, but not of an edit that Krispr has not read', async () => {
+  const codesOf = async (way: string) => (await printBoth('upgrade', [way])).warnings.match(/\[[\w-]+\]$/gm);
+  assert.deepEqual(await codesOf('in-place'), ['[requests-uncounted]', '[downloads-cut]']);
+  assert.equal(await codesOf('replace'), null);
+});
 
 for (const [reason, ways, expected] of [
   ['upgrade', ['replace'], /none: new pods get a, not b, .*; once new pods get b: replace: can lose requests/],

@@ -14,7 +14,8 @@ import { TransientError } from '../../core/std/errors.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { replacedKey } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
-import { table, writeLine } from '../shared/print.ts';
+import { table, writeLine, writeProblems } from '../shared/print.ts';
+import { type InPlace, readInPlaceWarnings } from './in-place-warnings.ts';
 
 /** Each row takes server-side dry runs. */
 const mostRows = 50;
@@ -46,27 +47,37 @@ async function printMoves(context: WayContext, rules: MoveRules, moves: readonly
   const pods = moves.reduce((sum, { pending }) => sum + pending.pods.size, 0);
   const obstacle = rules.isPaused ? ' The Mesh is paused.' : pace === 'off' ? ' mover.pace of fairway.yml is off.' : '';
   const rows = [['FROM (UTC)', 'WORKLOAD', 'PODS', 'REVISION', 'WAY']];
+  const inPlace: InPlace[] = [];
   for (const { pending, atMs, failure } of moves.slice(0, mostRows)) {
     const time = Number.isFinite(atMs) ? new Date(atMs).toISOString().slice(0, 16).replace('T', ' ') : 'stopped';
     const route = pending.from === pending.to ? `moving to ${pending.to}` : `${pending.from} → ${pending.to}`;
     const what = [workloadKey(pending), String(pending.pods.size), route];
-    const way = failure ? `failed: ${failure.message}` : await wayOf(context, pending, ways).catch(laterIfTransient);
-    rows.push([time, ...what, way]);
+    const way: Described = failure
+      ? { text: `failed: ${failure.message}` }
+      : await wayOf(context, pending, ways).catch(laterIfTransient);
+    rows.push([time, ...what, way.text]);
+    if (way.inPlace !== undefined) inPlace.push({ ...pending, ...way.inPlace });
   }
   io.stdout.write(`${pluralize(pods, 'pod')} to move.${obstacle}\n\n${table(rows, io.columns)}`);
   if (moves.length > mostRows) writeLine(io.stdout, `and ${moves.length - mostRows} more`);
+  writeProblems(await readInPlaceWarnings(context.cluster, inPlace), io);
   io.exitCode = 1;
 }
 
-async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]): Promise<string> {
+interface Described {
+  readonly text: string;
+  readonly inPlace?: Pick<InPlace, 'pod' | 'warnings'> | undefined;
+}
+
+async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]): Promise<Described> {
   const { namespace, pods, reason } = pending;
   const [name] = pods.values();
   const pod = await sendTo<Pod>(context.cluster, {
     method: 'GET',
     path: `/api/v1/namespaces/${namespace}/pods/${name}`,
   });
-  if (pod === undefined) return 'none: it has ended';
-  if (pod.metadata.annotations?.[replacedKey] !== undefined) return 'replace: has begun';
+  if (pod === undefined) return { text: 'none: it has ended' };
+  if (pod.metadata.annotations?.[replacedKey] !== undefined) return { text: 'replace: has begun' };
   const hasBegun = reason === 'bridged' || reason === 'crashed';
   const request = {
     ...pending,
@@ -75,27 +86,33 @@ async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]
     ways: hasBegun ? (['in-place'] as const) : ways,
   };
   const way = await describeWay(context, pod, request);
-  const mayReplace = way === 'in-place' && hasSecondWay(pending, request.ways);
-  return mayReplace ? `${way}; if that fails, ${describeReplace(pod)}` : way;
+  const mayReplace = way.text === 'in-place' && hasSecondWay(pending, request.ways);
+  return mayReplace ? { ...way, text: `in-place; if that fails, ${describeReplace(pod)}` } : way;
 }
 
 /** The edit of a dry run may not have reached Krispr yet. Until then, `replace` is refused. */
-async function describeWay(context: WayContext, pod: Pod, request: Parameters<typeof chooseWay>[2]): Promise<string> {
+async function describeWay(
+  context: WayContext,
+  pod: Pod,
+  request: Parameters<typeof chooseWay>[2],
+): Promise<Described> {
   const choice = await chooseWay(context, pod, request);
-  if (choice.kind === 'replace') return describeReplace(pod);
+  if (choice.kind === 'replace') return { text: describeReplace(pod) };
   const present =
-    'because' in choice ? `${choice.kind === 'later' ? 'later' : 'none'}: ${choice.because}` : choice.kind;
+    choice.kind === 'in-place'
+      ? { text: choice.kind, inPlace: { pod, warnings: choice.warnings } }
+      : { text: `${choice.kind === 'later' ? 'later' : 'none'}: ${choice.because}` };
   const isSettled =
     choice.kind === 'in-place' && request.ways[0] === 'in-place' && !dropsHbone(pod, choice.move.injected);
   if (isSettled || !request.ways.includes('replace')) return present;
   const after = await chooseWay(context, pod, { ...request, assumesEdit: true });
   if (after.kind !== 'replace') return present;
-  return `${present}; once new pods get ${request.to}: ${describeReplace(pod)}`;
+  return { text: `${present.text}; once new pods get ${request.to}: ${describeReplace(pod)}` };
 }
 
 /** One tenant's objects can make its reads fail. The mover then tries again, and moves the other workloads. */
-function laterIfTransient(error: unknown): string {
-  if (error instanceof TransientError) return `later: ${error.message}`;
+function laterIfTransient(error: unknown): Described {
+  if (error instanceof TransientError) return { text: `later: ${error.message}` };
   throw error;
 }
 

@@ -50,7 +50,7 @@ interface Request {
 }
 
 type Choice =
-  | { readonly kind: 'in-place'; readonly move: PodMove }
+  | { readonly kind: 'in-place'; readonly move: PodMove; readonly warnings: readonly Problem[] }
   | { readonly kind: 'replace' }
   | Exclude<MoveResult, { readonly kind: 'moved' }>;
 
@@ -110,7 +110,7 @@ async function tryInPlace(context: WayContext, pod: Pod, request: Request): Prom
     warningRefusal(prepared.warnings, request, isBack) ??
     (hasBegun ? undefined : await readReplicaRefusal(pod, prepared.move, podReader(cluster, namespace)));
   if (refusal !== undefined) return refused('in-place', refusal);
-  return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid } };
+  return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid }, warnings: prepared.warnings };
 }
 
 async function readNamespaceFacts(context: WayContext, request: Request) {

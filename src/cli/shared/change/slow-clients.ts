@@ -1,17 +1,17 @@
 // Warns if no EnvoyFilter lets draining proxies finish their responses to slow clients.
-import { skipIfTransient } from '../../apps/shared/skipped-check.ts';
+import { skipIfTransient } from '../../../apps/shared/skipped-check.ts';
 import {
   type DelayedClose,
   type DrainingListeners,
   delayedCloseOf,
   delaysClose,
-} from '../../core/sidecar/handover/index.ts';
-import type { Problem } from '../../core/std/errors.ts';
-import { asObject } from '../../core/std/json.ts';
-import { listPath } from '../../core/workload/index.ts';
-import type { ApiServer } from '../../ports/cluster.ts';
-import { readControlPlanes } from '../shared/control-planes.ts';
-import { isForbidden, listIfServed } from '../shared/list-objects.ts';
+} from '../../../core/sidecar/handover/index.ts';
+import type { Problem } from '../../../core/std/errors.ts';
+import { asObject } from '../../../core/std/json.ts';
+import { listPath } from '../../../core/workload/index.ts';
+import type { ApiServer } from '../../../ports/cluster.ts';
+import { readControlPlanes } from '../control-planes.ts';
+import { isForbidden, listIfServed } from '../list-objects.ts';
 
 const warning: Problem = {
   code: 'downloads-cut',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listenersOf } from '../../core/sidecar/handover/index.ts';
-import type { ApiServer } from '../../ports/cluster.ts';
+import { listenersOf } from '../../../core/sidecar/handover/index.ts';
+import type { ApiServer } from '../../../ports/cluster.ts';
 import { newSlowClientsReader } from './slow-clients.ts';
 
 interface Filter {
