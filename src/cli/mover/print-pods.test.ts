@@ -54,7 +54,8 @@ async function printBoth(reason: string, ways: readonly string[]) {
     if (request.path.endsWith('/pods/old'))
       return { status: 200, body: { ...injectedPod('a'), metadata: pod.metadata } };
     if (request.path.includes('/meshes')) return { status: 404, body: {} };
-    if (/\/(?:configmaps|mutatingwebhookconfigurations|envoyfilters)\b/.test(request.path)) return { status: 200, body: { items: [] } };
+    if (/\/(?:configmaps|mutatingwebhookconfigurations|envoyfilters)\b/.test(request.path))
+      return { status: 200, body: { items: [] } };
     const skipsKrispr = /"istio.io\/rev":"b".*moved-proxy/.test(JSON.stringify(request.body ?? ''));
     const isCreated = skipsKrispr && request.method === 'POST';
     return isCreated ? { status: 200, body: injectedPod('b') } : await context.cluster.send(request);

@@ -390,3 +390,23 @@ test('plan names the settings in which the next revision differs, and --strict a
     }
   assert.doesNotMatch((await run(`${plan} --to old.yml --snapshot -`, one)).stdout, /other settings/);
 });
+
+test('status warns of VMs that have the new revision and are not healthy', async () => {
+  const withHealth = (name: string, status: string) => ({
+    ...entry(name, 'istiod-1-26-0'),
+    status: { conditions: [{ type: 'Healthy', status }] },
+  });
+  const warningsOf = async (...entries: readonly object[]) =>
+    (
+      await run(
+        'status --manifests -',
+        listText(...injectors, ...newer, namespace('shop'), pod('shop/a', 'Job/a', '1-26-0'), ...entries),
+      )
+    ).stderr;
+  assert.match(
+    await warningsOf(withHealth('a', 'True'), withHealth('b', 'False')),
+    /not healthy: shop\/WorkloadGroup\/db \(1 of 2 with 1-26-0\) \[machines-unhealthy\]/,
+  );
+  assert.doesNotMatch(await warningsOf(withHealth('a', 'True')), /machines-unhealthy/);
+  assert.match((await run(`${plan} --snapshot -`, await snapshotOf(withHealth('b', 'False')))).stdout, /1 VM/);
+});

@@ -89,7 +89,7 @@ const machines = z.object({
   workload: text,
   revision: text.optional(),
   count,
-} satisfies Shape<Machines>);
+} satisfies Shape<Omit<Machines, 'unhealthy'>>);
 
 const mover = z.object({
   seenAt: time.describe('When the leader last wrote the status.'),

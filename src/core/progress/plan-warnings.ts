@@ -33,6 +33,7 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
     ...silentWarnings(cluster, labelled),
     ...silentTargets(cluster),
     ...endedPods(cluster),
+    ...unhealthyMachines(cluster),
   ];
   return inCluster({ name }, problems);
 }
@@ -88,6 +89,19 @@ function endedPods({ mover }: ClusterState): readonly Problem[] {
       hint: `read their logs, because ${to} may be the cause; ${failureRemedy}`,
     }),
   );
+}
+
+/** A machine counts as moved as soon as it connects to the new istiod, so its failure would look like progress. */
+function unhealthyMachines(cluster: ClusterState): readonly Problem[] {
+  const groups = (cluster.inventory.machines ?? []).filter(({ unhealthy }) => unhealthy !== undefined);
+  if (groups.length === 0) return [];
+  const names = groups.map(
+    ({ namespace, workload, revision = 'an unknown revision', count, unhealthy }) =>
+      `${namespace}/${workload} (${unhealthy} of ${count} with ${revision})`,
+  );
+  const message = `virtual machines are not healthy: ${listNames(names)}`;
+  const hint = 'if they have just been updated, run `mxagent status` on one before you call the upgrade finished';
+  return [{ code: 'machines-unhealthy', severity: 'warning', message, hint }];
 }
 
 /** The label of a namespace wins over its hold, and a hold wins over rollouts.yml. */

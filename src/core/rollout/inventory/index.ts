@@ -17,7 +17,14 @@ export {
   withOwners,
 } from './inventory.ts';
 export { joinInventories } from './join-inventories.ts';
-export { connectedRevision, countMachines, type Machines, machineGroups, machinesOf } from './machines.ts';
+export {
+  connectedRevision,
+  countMachines,
+  isHealthyEntry,
+  type Machines,
+  machineGroups,
+  machinesOf,
+} from './machines.ts';
 export { isNameOnly, type Namespace, parseNamespaces } from './namespaces.ts';
 export { parseSnapshot, type Snapshot, snapshotJsonSchema } from './snapshot.ts';
 export { withWritten } from './with-written.ts';

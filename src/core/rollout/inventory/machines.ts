@@ -1,5 +1,5 @@
 // Counts the virtual machines of a mesh by their WorkloadEntries.
-import { type JsonObject, nameOf, objectAt, textAt, textsAt } from '../../std/json.ts';
+import { type JsonObject, nameOf, objectAt, objectsAt, textAt, textsAt } from '../../std/json.ts';
 import { limitName, validRevisionName } from '../../workload/index.ts';
 
 const controllerKey = 'istio.io/workloadController';
@@ -12,13 +12,27 @@ export interface Machines {
   /** That of the istiod to which they connected last. Absent: unknown. */
   readonly revision?: string | undefined;
   readonly count: number;
+  /** How many of them are not healthy. Absent: none. */
+  readonly unhealthy?: number | undefined;
 }
 
 /** `usual` is the namespace of entries without one. */
 export function machinesOf(entries: readonly JsonObject[], usual?: string): readonly Machines[] {
-  const found = entries.flatMap((entry) => machineOf(entry, usual) ?? []);
-  const groups = Map.groupBy(found, (machine) => JSON.stringify(machine));
-  return [...groups.values()].flatMap((some) => some.slice(0, 1).map((first) => ({ ...first, count: some.length })));
+  const groups = Map.groupBy(entries, (entry) => JSON.stringify(machineOf(entry, usual)));
+  return [...groups.values()].flatMap((some) => {
+    const machine = machineOf(some[0] ?? {}, usual);
+    const unhealthy = some.filter((entry) => !isHealthyEntry(entry)).length;
+    return machine === undefined ? [] : { ...machine, count: some.length, ...(unhealthy > 0 && { unhealthy }) };
+  });
+}
+
+/** istiod writes the condition only if the proxy's configuration has a readiness probe, and keeps it after the agent has disconnected. */
+export function isHealthyEntry(entry: JsonObject): boolean {
+  const annotations = textsAt(objectAt(entry, 'metadata'), 'annotations');
+  if (annotations['istio.io/disconnectedAt'] !== undefined) return false;
+  const condition = objectsAt(objectAt(entry, 'status'), 'conditions').find(({ type }) => type === 'Healthy');
+  if (condition !== undefined) return condition['status'] === 'True';
+  return annotations['proxy.istio.io/health-checks-enabled'] !== 'true';
 }
 
 /** The machines of each workload. */

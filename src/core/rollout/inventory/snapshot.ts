@@ -97,6 +97,7 @@ const clusterShape = {
         workload: name.describe('WorkloadGroup/NAME, or WorkloadEntry/NAME without a group.'),
         revision: name.optional().describe('The revision of the istiod to which they connected last.'),
         count: z.int().min(1),
+        unhealthy: z.int().min(1).optional().describe('How many of them are not healthy.'),
       }),
     )
     .optional()

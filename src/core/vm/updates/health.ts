@@ -1,4 +1,6 @@
 // Whether a machine is healthy, according to its WorkloadEntries.
+import { isHealthyEntry } from '../../rollout/inventory/index.ts';
+import { asObject } from '../../std/json.ts';
 import { type CloudMachine, namespaceOf, type Tags } from './machine.ts';
 
 export interface WorkloadEntry {
@@ -10,19 +12,11 @@ export interface WorkloadEntry {
 /** A machine is healthy if its namespace has entries with its address, and all of them are healthy. */
 export function healthTest(entries: readonly WorkloadEntry[]): (machine: CloudMachine) => boolean {
   const entriesOf = entryFinder(entries);
-  return (machine) => entriesOf(machine)?.every(isHealthy) ?? false;
+  return (machine) => entriesOf(machine)?.map(asObject).every(isHealthyEntry) ?? false;
 }
 
 export function entryFinder(entries: readonly WorkloadEntry[]) {
   const known = Map.groupBy(entries, ({ metadata, spec }) => `${metadata.namespace}/${spec?.address}`);
   return (machine: CloudMachine): readonly WorkloadEntry[] | undefined =>
     known.get(`${namespaceOf(machine)}/${machine.address}`);
-}
-
-/** istiod writes the condition only if the proxy's configuration has a readiness probe, and keeps it after the agent has disconnected. */
-function isHealthy({ metadata: { annotations = {} }, status }: WorkloadEntry): boolean {
-  if (annotations['istio.io/disconnectedAt'] !== undefined) return false;
-  const condition = status?.conditions?.find(({ type }) => type === 'Healthy');
-  if (condition !== undefined) return condition.status === 'True';
-  return annotations['proxy.istio.io/health-checks-enabled'] !== 'true';
 }
