@@ -5,7 +5,7 @@ import type { Labels } from '../../core/workload/index.ts';
 import { findSidecarEndpointDefect } from '../shared/endpoint-defects.ts';
 import { findDefect, findInPlaceDefect, findMissingTunnel, type ReadAdmin } from '../shared/proxy-defects.ts';
 import type { Proxies } from '../shared/read-admin.ts';
-import type { MoveContext } from './move-context.ts';
+import type { DefectKind, MoveContext } from './move-context.ts';
 import { adminPortOf, type PodPorts } from './observe.ts';
 import { mostAttempts } from './pod-client.ts';
 
@@ -80,7 +80,7 @@ export class DefectCheck {
     return name === proxyName ? undefined : `the new proxy could not be compared with the old one: ${error.message}`;
   }
 
-  #report(defect: string | undefined, kind: 'configuration' | 'in-place'): string | undefined {
+  #report(defect: string | undefined, kind: DefectKind): string | undefined {
     if (defect !== undefined) this.#onDefect?.(kind);
     return defect;
   }

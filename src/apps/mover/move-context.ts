@@ -28,8 +28,8 @@ export interface MoveContext extends Access {
   readonly gate: RestartGate;
   readonly proven: ProvenProxies;
   readonly starts: StartLimit;
-  /** Called as soon as a comparison has found a defect. The proxy of a new pod would also have one of the configuration. */
-  readonly onDefect?: ((kind: 'configuration' | 'in-place') => void) | undefined;
+  /** Called as soon as a comparison has found a defect. */
+  readonly onDefect?: ((kind: DefectKind) => void) | undefined;
   readonly nowMs: () => number;
   readonly sleep: (ms: number) => Promise<void>;
 }
@@ -54,3 +54,6 @@ export function outcomeOfEnd(pod: Pod | undefined): Outcome {
     ? { kind: 'stopped', because: 'the pod has failed during its move', isFinal: true }
     : { kind: 'gone' };
 }
+
+/** The proxy of a new pod would also have a defect of the kind `configuration`. */
+export type DefectKind = 'configuration' | 'in-place';

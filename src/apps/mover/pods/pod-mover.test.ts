@@ -172,3 +172,12 @@ for (const [reason, way, isTried] of [
     assert.match(JSON.stringify(result), isTried ? /"failed".*; replace: only pods/ : /"failed"(?!.*; replace)/);
     assert.equal(marks.at(-1) === false, isTried);
   });
+
+test('a proxy that lacks configuration does not lead to replace, and no other pod begins while it drains', async () => {
+  const { move, ways } = moverOfPod({ lacksListener: true, active: 1 });
+  ways.push('replace');
+  const marks: boolean[] = [];
+  const result = await move({ reason: 'held', to: 'new', kind: 'Deployment' }, (each) => void marks.push(each));
+  assert.match(JSON.stringify(result), /"failed".*rejected its configuration(?!.*; replace)/);
+  assert.deepEqual([marks.length > 1, marks.includes(true)], [true, false]);
+});

@@ -13,22 +13,22 @@ import {
 } from '../../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import { moverKey, proxyRevision, replacedKey, revisionName } from '../../../core/workload/index.ts';
-import type { MoveContext, Outcome, PodMove } from '../move-context.ts';
+import type { DefectKind, MoveContext, Outcome, PodMove } from '../move-context.ts';
 import { movePod } from '../move-pod.ts';
 import { PodClient } from '../pod-client.ts';
 import { ProvenProxies } from '../proven-proxies.ts';
 import { withWayOut } from '../refusals.ts';
 import { replacePod } from '../replace-pod.ts';
-import { RestartGate } from '../restart-gate.ts';
 import { StartLimit } from '../start-limit.ts';
 import { chooseWay, isWebhookDown, refused, type WayContext } from './choose-way.ts';
 import { failed, gone, resultOf, withRevision } from './result.ts';
 import { type Failure, hasSecondWay, SecondWay } from './second-way.ts';
+import { SharedGates } from './shared-gates.ts';
 
 export type PodMoverContext = WayContext & Pick<MoveContext, 'sleep'>;
 
 interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'>, Pick<MoveContext, 'onDefect'> {
-  /** Called with true while the move waits for connections to end, or for a pod that is not ready. False: the pod needs its turn again. */
+  /** Called with true while the move waits for connections to end, or for a pod that is not ready. False: no other pod of the workload may begin. */
   readonly onDraining: (isDraining: boolean) => void;
   /** Interrupts the move. The pod keeps its annotations, so that another call continues. */
   readonly signal: AbortSignal;
@@ -41,11 +41,11 @@ export class PodMover {
   readonly #context: PodMoverContext;
   readonly secondWay: SecondWay;
   readonly #shared = { proven: new ProvenProxies(), starts: new StartLimit() };
-  /** For the namespaces in which pods are moving. */
-  readonly #gates = new Map<string, { readonly gate: RestartGate; users: number }>();
+  readonly #gates: SharedGates;
 
   constructor(context: PodMoverContext) {
     this.#context = context;
+    this.#gates = new SharedGates(context);
     this.secondWay = new SecondWay(context);
   }
 
@@ -85,11 +85,9 @@ export class PodMover {
     const choice = await chooseWay(this.#context, pod, { ...move, ways, isUrgent: isUrgent(move) });
     if (choice.kind === 'replace') return await this.#replace(move, move.to, options);
     if (choice.kind !== 'in-place') return choice;
-    const defects = new Set<string>();
-    // While a bridge with a defect drains, no other pod of the workload may get one.
-    const onDraining = (): void => options.onDraining(defects.size === 0);
-    const watched = { ...options, onDraining, onDefect: (kind: string) => void defects.add(kind) };
-    const result = await this.#inPlaceOrFirst(client, choice.move, watched);
+    const defects = new Set<DefectKind>();
+    const onDefect = (kind: DefectKind): void => void defects.add(kind);
+    const result = await this.#inPlaceOrFirst(client, choice.move, { ...options, onDefect });
     if (result.kind !== 'failed' || !mayReplace || defects.has('configuration')) return result;
     const after = await client.read();
     if (after === undefined || isOver(after) || after.metadata.annotations?.[moverKey] !== undefined) return result;
@@ -162,23 +160,26 @@ export class PodMover {
   }
 
   async #handOver(move: PodMove, options: MoveOptions): Promise<Outcome> {
-    const { connectionsMs, onDraining, onDefect, signal } = options;
-    const { cluster, nowMs } = this.#context;
-    const used = this.#gates.get(move.namespace) ?? { gate: new RestartGate(cluster, move.namespace, nowMs), users: 0 };
-    this.#gates.set(move.namespace, used);
+    const { connectionsMs, onDraining, signal } = options;
+    // While a bridge with a defect drains, no other pod of the workload may get one.
+    let hasDefect = false;
+    const onDefect = (kind: DefectKind): void => {
+      hasDefect = true;
+      onDraining(false);
+      options.onDefect?.(kind);
+    };
+    const context = { ...this.#context, ...this.#shared, policy: { ...usualPolicy, connectionsMs }, onDefect };
     try {
-      if (used.users++ === 0) await used.gate.restoreAll();
-      const policy = { ...usualPolicy, connectionsMs };
-      return await movePod({ ...this.#context, ...this.#shared, policy, onDefect, gate: used.gate }, move, (step) => {
-        // Other steps can repair the pod or end its move.
-        if (['wait', 'close', 'restart'].includes(step.kind)) signal.throwIfAborted();
-        if (step.kind === 'wait' && step.isLong === true) onDraining(true);
-      });
+      return await this.#gates.use(move.namespace, (gate) =>
+        movePod({ ...context, gate }, move, (step) => {
+          // Other steps can repair the pod or end its move.
+          if (['wait', 'close', 'restart'].includes(step.kind)) signal.throwIfAborted();
+          if (step.kind === 'wait' && step.isLong === true) onDraining(!hasDefect);
+        }),
+      );
     } catch (error) {
       if (error instanceof UsageError) return { kind: 'stopped', because: error.message };
       throw error;
-    } finally {
-      if (--used.users === 0) this.#gates.delete(move.namespace);
     }
   }
 

@@ -25,9 +25,10 @@ const undone: MoveResult = { kind: 'refused', way: 'replace', because: 'undone',
 
 for (const [what, status, replaced, expected, isKept] of [
   ['succeeds', 200, moved, /"moved".*"earlierFailure":"first"/, true],
-  ['exceeds a quota', 403, moved, /"refused".*first; replace: .*exceeded quota.*To try in place again/, true],
+  ['exceeds a quota', 403, moved, /"refused".*first; replace: .*exceeded quota.*For the failure in place/, true],
   ['gets no answer', 500, moved, /"refused".*first; replace: /, true],
   ['is undone', 200, undone, /"refused".*first; replace: undone/, true],
+  ['has a lasting obstacle', 200, { ...undone, isLasting: true }, /"failed".*first; replace: undone/, false],
   ['fails', 200, failed('replace', 'second'), /"failed".*first; replace: second/, false],
 ] as const)
   test(`if the replacement ${what}, the next try ${isKept ? 'skips' : 'repeats'} the move in place`, async () => {
@@ -40,6 +41,8 @@ test('a failure is forgotten when its workload no longer moves to that revision'
   const { way, run } = secondWay();
   await run(undone);
   way.keepOnly([move]);
+  assert.equal(way.earlierFailure(move), failure);
+  way.keepOnly([{ ...move, kind: 'ReplicaSet', isOwnerUnread: true }]);
   assert.equal(way.earlierFailure(move), failure);
   way.keepOnly([{ ...move, to: 'c' }]);
   assert.equal(way.earlierFailure(move), undefined);

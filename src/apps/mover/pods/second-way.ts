@@ -1,10 +1,9 @@
 // Tries `replace` after a hold or a rollback has failed in place. Some failures happen only in place, for example if the two revisions have different DNS addresses.
-import { isUrgent, type Move, type MoveResult, type Pending } from '../../../core/progress/moves/index.ts';
-import { isLastingHint } from '../../../core/progress/replace/index.ts';
+import { isUrgent, type Move, type MoveResult, type Pending, stopKey } from '../../../core/progress/moves/index.ts';
 import { adviceToAdd, type Way } from '../../../core/rollout/fleet/index.ts';
-import { workloadKey } from '../../../core/rollout/inventory/index.ts';
 import type { Pod } from '../../../core/sidecar/handover/index.ts';
-import { TransientError } from '../../../core/std/errors.ts';
+import { TransientError, UsageError } from '../../../core/std/errors.ts';
+import { withWayOut } from '../refusals.ts';
 import { chooseWay, refused, type WayContext } from './choose-way.ts';
 
 export type Failure = Extract<MoveResult, { readonly remedy: string }>;
@@ -16,7 +15,7 @@ export function hasSecondWay(move: Pending, ways: readonly Way[]): boolean {
 export class SecondWay {
   readonly #context: WayContext;
   /** By workload and revision. These workloads must not repeat their move in place, because each failure can lose connections. */
-  readonly #failures = new Map<string, Failure>();
+  readonly #failures = new Map<string, { readonly namespace: string; readonly failure: Failure }>();
 
   constructor(context: WayContext) {
     this.#context = context;
@@ -24,38 +23,39 @@ export class SecondWay {
 
   /** The failure in place of a pod of the same workload. */
   earlierFailure(move: Move): Failure | undefined {
-    return this.#failures.get(keyOf(move));
+    return this.#failures.get(stopKey(move))?.failure;
   }
 
-  /** All other workloads begin in place again. */
+  /** All other workloads begin in place again, except in a namespace whose pods have unknown owners. */
   keepOnly(pending: readonly Pending[]): void {
     if (this.#failures.size === 0) return;
-    const keys = new Set(pending.map(keyOf));
-    for (const key of this.#failures.keys()) if (!keys.has(key)) this.#failures.delete(key);
+    const keys = new Set(pending.map(stopKey));
+    const unread = new Set(pending.filter(({ isOwnerUnread }) => isOwnerUnread).map(({ namespace }) => namespace));
+    for (const [key, { namespace }] of this.#failures)
+      if (!keys.has(key) && !unread.has(namespace)) this.#failures.delete(key);
   }
 
   /** Calls `replace` if that way is possible now. After a refusal that can end by itself, the mover tries `replace` again. */
   async run(pod: Pod, move: Move, failure: Failure, replace: () => Promise<MoveResult>): Promise<MoveResult> {
-    this.#failures.set(keyOf(move), failure);
+    this.#failures.set(stopKey(move), { namespace: move.namespace, failure });
     const request = { ...move, ways: ['replace'], isUrgent: isUrgent(move) } as const;
     const choice = await chooseWay(this.#context, pod, request).catch(refuseAfterError);
     const result = 'because' in choice ? choice : await replace();
     if (result.kind === 'moved') return { ...result, earlierFailure: failure.because };
     const because = `${failure.because}; replace: ${result.because}`;
     if (result.kind === 'later') return { ...result, because };
-    if (result.kind === 'failed' || isLastingHint(result.remedy)) {
-      this.#failures.delete(keyOf(move));
+    if (result.kind === 'failed' || result.isLasting === true) {
+      this.#failures.delete(stopKey(move));
       return { ...failure, because };
     }
-    const remedy = `${result.remedy.replace(adviceToAdd['in-place'], '')}. To try in place again, ${failure.remedy}`;
+    const remedy = `${result.remedy.replace(adviceToAdd['in-place'], '')}. For the failure in place: ${failure.remedy}`;
     return { ...result, because, remedy };
   }
 }
 
-const keyOf = (move: Pending): string => `${workloadKey(move)} ${move.to}`;
-
 function refuseAfterError(error: unknown): Failure {
   if (error instanceof TransientError)
     return refused('replace', { because: error.message, hint: 'wait for the next try' });
+  if (error instanceof UsageError) return refused('replace', withWayOut(error.message));
   throw error;
 }

@@ -24,6 +24,8 @@ export interface Faults {
   readonly bridgeAddress?: string;
   /** The Envoy of the new control plane rejects its clusters. */
   readonly isRejected?: boolean;
+  /** The Envoy of the new control plane gets ready, although it has rejected a listener. */
+  readonly lacksListener?: boolean;
   /** The pod's own proxy does not get ready after a restart. */
   readonly isOwnBroken?: boolean;
   /** The pod's own proxy gets a request to drain after its first restart. */

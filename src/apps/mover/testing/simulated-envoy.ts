@@ -23,8 +23,10 @@ export function envoyAnswer(
   const [host, total] = ['inbound|80||::10.0.0.1:80', Math.floor(Math.min(nowMs, pooledUntilMs) / 10_000)];
   if (path.startsWith('/clusters')) return `${host}::rq_active::${active}\n${host}::rq_total::${total}\n`;
   if (!path.startsWith('/stats') || nowMs - startedMs < bootMs) return '';
-  const clusters = faults.isRejected === true && address === 'istiod-new:15012' ? 'rejected' : 'success';
-  const ready = `cluster_manager.cds.update_${clusters}: 1\nlistener_manager.lds.update_success: 1\nlistener_manager.workers_started: 1\nserver.live: ${isDraining ? 0 : 1}\nserver.state: 0\n`;
+  const isNew = address === 'istiod-new:15012';
+  const clusters = faults.isRejected === true && isNew ? 'rejected' : 'success';
+  const rejected = faults.lacksListener === true && isNew ? 'listener_manager.lds.update_rejected: 1\n' : '';
+  const ready = `${rejected}cluster_manager.cds.update_${clusters}: 1\nlistener_manager.lds.update_success: 1\nlistener_manager.workers_started: 1\nserver.live: ${isDraining ? 0 : 1}\nserver.state: 0\n`;
   return isOpen ? ready : `${ready}listener_manager.listener_stopped: 3\n`;
 }
 

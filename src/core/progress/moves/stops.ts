@@ -29,6 +29,8 @@ export type MoveResult =
       readonly because: string;
       readonly pauseMs?: number | undefined;
       readonly hasEnded?: true;
+      /** See `Refusal`. */
+      readonly isLasting?: true;
     } & Pick<Stop, 'remedy' | 'cause'>)
   /** Nothing is wrong with the pod. For example, it is starting or has gone. `isSoon`: the pod has to be watched, so it gets no back-off. */
   | { readonly kind: 'later'; readonly because: string; readonly isSoon?: true };

@@ -11,7 +11,6 @@ export {
   claimsOf,
   dependsOnHash,
   evictsUnready,
-  isLastingHint,
   newPodOf,
   notDeployment,
   selectingRefusal,

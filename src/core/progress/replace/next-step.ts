@@ -119,7 +119,7 @@ function hasOnlyOtherProxies(observed: Remaining, record: Replacement): boolean 
 /** A scale-up can add hundreds of pods. */
 const mostSuccessors = 5;
 
-/** The ready new pods whose proxies must be as good as that of `referenceOf`. None if that is not ready, because any ready pod is then better. */
+/** The ready new pods whose proxies must be as good as that of `referenceOf`. None if the reference is not ready, because any ready pod is then better. */
 export function successorsOf(observed: Remaining): readonly Pod[] {
   const { pod, isRecalled = false } = observed;
   const record = replacementOf(pod);

@@ -14,11 +14,12 @@ import { countOthers, type Deployment, type Observed, type ReplicaSet, setsOf } 
 import { hashKey, isRecordable } from './record.ts';
 
 const hint = `restart the workload${adviceToAdd['in-place']}`;
+const lasting = { hint, isLasting: true } as const;
 
-/** Whether a refusal with this hint lasts until the workload's owner changes the workload. */
-export const isLastingHint = (text: string): boolean => text === hint;
-
-export const notDeployment: Refusal = { because: 'only pods that a Deployment has created can be replaced', hint };
+export const notDeployment: Refusal = {
+  because: 'only pods that a Deployment has created can be replaced',
+  ...lasting,
+};
 
 /** Volumes without a claim that only one node can write to. */
 const disks = [
@@ -37,7 +38,7 @@ export function workloadRefusal(observed: Observed): Refusal | undefined {
   if (!isRecordable(observed)) return notDeployment;
   const obstacle = strategyObstacle(observed.replicas.deployment) ?? podObstacle(observed.set.spec.template.spec);
   if (obstacle === undefined) return stateRefusal(observed);
-  return { because: `the Deployment has ${obstacle}, so an extra pod cannot run`, hint };
+  return { because: `the Deployment has ${obstacle}, so an extra pod cannot run`, ...lasting };
 }
 
 function strategyObstacle({ spec: { strategy } }: Deployment): string | undefined {
@@ -87,7 +88,7 @@ export function claimsOf({ spec }: ReplicaSet): readonly string[] {
 export function claimRefusal(claim: JsonObject): Refusal | undefined {
   const modes = asList(objectAt(claim, 'spec')['accessModes']).map(String);
   if (modes.includes('ReadWriteMany') || modes.every((mode) => mode === 'ReadOnlyMany')) return undefined;
-  return { because: `${titleOf(claim)} is ${modes.join(', ')}, so an extra pod cannot use it`, hint };
+  return { because: `${titleOf(claim)} is ${modes.join(', ')}, so an extra pod cannot use it`, ...lasting };
 }
 
 /** `objects` are those of the pod's namespace that select pods, each with its `kind`. */
@@ -97,6 +98,7 @@ export function selectingRefusal(pod: Pod, objects: readonly JsonObject[]): Refu
   return {
     because: `${titleOf(changed)} selects pods by the label ${hashKey}`,
     hint: `select by other labels, ${hint}`,
+    isLasting: true,
   };
 }
 
@@ -122,7 +124,7 @@ export function adoptionRefusal({ metadata: { labels = {} } }: Pod, controller: 
   if (!isObject(selector) || !selects(workloadSelector(selector), withoutHash(labels))) return undefined;
   return {
     because: `the selector of ${titleOf(controller)} matches the pod too, so it would adopt and delete the released pod`,
-    hint,
+    ...lasting,
   };
 }
 
@@ -134,6 +136,7 @@ function budgetRefusal(pod: Pod, objects: readonly JsonObject[]): Refusal | unde
     return {
       because: `${titleOf(budget)} and ${titleOf(second)} both select the pod, so Kubernetes denies its eviction`,
       hint: 'change their selectors so that only one selects it',
+      isLasting: true,
     };
   const { currentHealthy = 0, desiredHealthy = 0 } = objectAt(budget, 'status');
   const isReady = isPodReady(pod);

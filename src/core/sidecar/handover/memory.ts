@@ -9,6 +9,8 @@ export interface Refusal {
   readonly hint?: string;
   /** Set if programs can see when the cause has gone. */
   readonly cause?: 'namespace-label' | undefined;
+  /** Set by the way `replace` if the cause lasts until a person changes the workload or an object that selects it. */
+  readonly isLasting?: true;
 }
 
 /** What a pod uses, as the API group metrics.k8s.io returns it. */
