@@ -1,4 +1,6 @@
 // The position of a YAML reader, and how it skips spaces, comments and line ends.
+import { put } from '../../std/json.ts';
+import { isNumberKey } from '../../std/number-keys.ts';
 
 /** JSON data. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
@@ -37,7 +39,7 @@ export interface Reader {
   lineStart: number;
   depth: number;
   nodes: number;
-  /** The characters that all aliases so far stand for. */
+  /** The characters that all aliases so far stand for. Keys that are numbers count too, so that their aliases count more. */
   repeated: number;
 }
 
@@ -47,6 +49,17 @@ export const maxNodes = 500_000;
 
 /** An alias costs the reader nothing, but each user of the result copies or prints its value. */
 export const maxRepeated = 50_000;
+
+const maxNumberKeys = 200;
+
+/** Sets a member of a map. */
+export function setKey(reader: Reader, map: Record<string, Json>, key: string, value: Json): void {
+  if (isNumberKey(key)) {
+    reader.repeated += maxRepeated / maxNumberKeys;
+    if (reader.repeated > maxRepeated) fail(reader, `too many keys are numbers; at most ${maxNumberKeys} are allowed`);
+  }
+  put(map, key, value);
+}
 
 export const [newline, space, tab, hash, dash, colon, comma] = [10, 32, 9, 35, 45, 58, 44];
 

@@ -2,7 +2,6 @@
 // equal keys wins. Anchors, aliases and merge keys are supported up to a size limit; tags, directives and `?` keys are
 // errors. It keeps no positions, which makes it fast for rendered templates; src/core/formats/manifest edits files.
 
-import { put } from '../../std/json.ts';
 import { resolvePlain } from '../../std/plain-scalar.ts';
 import {
   atLineEnd,
@@ -21,6 +20,7 @@ import {
   newline,
   type Place,
   type Reader,
+  setKey,
   skipSpaces,
   space,
   toContent,
@@ -54,7 +54,7 @@ export function readPlaces(text: string): ReadPlaces {
 /**
  * Reads the value of a place in a text that has the same beginning, except for the values of other places.
  * @param start the offset of the place in this text
- * @returns undefined if the value does not end with its line. Throws YamlError.
+ * @returns undefined if the value does not end with its line, or counts for a limit of the whole text. Throws YamlError.
  */
 export function readAgain(
   text: string,
@@ -63,7 +63,7 @@ export function readAgain(
 ): { readonly value: Json; readonly end: number } | undefined {
   const reader: Reader = { ...readerOf(text), at: start, lineStart: text.lastIndexOf('\n', start - 1) + 1, depth };
   const value = Array.isArray(holder) ? item(reader, indent) : mappingValue(reader, indent);
-  const isComplete = text.charCodeAt(reader.at) === newline && reader.anchors.size === 0;
+  const isComplete = text.charCodeAt(reader.at) === newline && reader.anchors.size === 0 && reader.repeated === 0;
   return isComplete ? { value, end: reader.at } : undefined;
 }
 
@@ -199,7 +199,7 @@ function mapping(reader: Reader, indent: number): Json {
     const value = mappingValue(reader, indent);
     if (plainMerge || (reader.places !== undefined && Object.hasOwn(result, key))) reader.places = undefined;
     if (plainMerge) merge(reader, result, value);
-    else put(result, key, value);
+    else setKey(reader, result, key, value);
     addPlace(reader, { holder: result, key, start, indent });
     if (!toContent(reader) || column(reader) < indent || isMarker(reader, '---') || isMarker(reader, '...'))
       return result;
@@ -222,7 +222,7 @@ function merge(reader: Reader, target: Record<string, Json>, value: Json): void 
     reader.repeated += entries.length;
     if (reader.repeated > maxRepeated)
       fail(reader, `merges and aliases repeat more than ${maxRepeated} keys and characters`);
-    for (const [key, inner] of entries) if (!Object.hasOwn(target, key)) put(target, key, inner);
+    for (const [key, inner] of entries) if (!Object.hasOwn(target, key)) setKey(reader, target, key, inner);
   }
 }
 
@@ -383,7 +383,7 @@ function flowSequence(reader: Reader): Json {
 function flowPair(reader: Reader, key: string): Json {
   reader.at++;
   const result: Record<string, Json> = {};
-  put(result, key, flowNode(reader));
+  setKey(reader, result, key, flowNode(reader));
   return result;
 }
 
@@ -399,7 +399,7 @@ function flowMapping(reader: Reader): Json {
       if (code !== comma && code !== 125) value = flowNode(reader);
     }
     if (plainMerge) merge(reader, result, value);
-    else put(result, key, value);
+    else setKey(reader, result, key, value);
     code = flowContent(reader);
     if (code === comma) reader.at++;
     else if (code !== 125) fail(reader, "did not find expected ',' or '}'");

@@ -68,6 +68,17 @@ const rows: readonly (readonly [what: string, pod: Pod, expected: RegExp])[] = [
     },
     /^injected$/,
   ],
+  ['some keys that are numbers', { annotations: Object.fromEntries(many(50, (i) => [String(i), 'x'])) }, /^injected$/],
+  [
+    'many maps with numbers as keys',
+    { containers: many(300, (i) => ({ name: `c${i}`, resources: { limits: { 1023: '1', 2575: '1' } } })) },
+    tooLarge,
+  ],
+  [
+    'many escaped numbers as keys in an annotation',
+    { annotations: { 'sidecar.istio.io/userVolume': `[${'{"\\u0031023" : 0},'.repeat(400)}{}]` } },
+    tooLarge,
+  ],
   ['some templates', { annotations: templates(5) }, /^injected$/],
   ['100,000 containers', { containers: many(100_000, () => ({ name: 'c', image: 'x' })) }, tooLarge],
   ['400 containers', { containers: many(400, (i) => ({ name: `c${i}` })) }, /^injected$/],

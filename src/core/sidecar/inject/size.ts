@@ -2,6 +2,7 @@
 // validates them: without a limit one pod could block all others for minutes.
 import { isObject, type JsonObject, type JsonValue, nameOf, textAt } from '../../std/json.ts';
 import { nestsBeyond } from '../../std/nesting.ts';
+import { countNumberKeys, isNumberKey } from '../../std/number-keys.ts';
 import { pluralize } from '../../std/pluralize.ts';
 import { encodeUtf8 } from '../../std/utf8.ts';
 import { probersVariable } from '../../workload/index.ts';
@@ -17,6 +18,9 @@ const annotationLength = 4;
 
 /** The least size of a list item: templates copy a list for each item that they append, however small it is. */
 const minItemSize = 3;
+
+/** A key that is a number needs much memory. */
+const numberKeySize = 50;
 
 /** Functions that read the values of annotations are recursive. */
 const maxLevels = 100;
@@ -129,10 +133,11 @@ const parsedKey = /istio.io.|^prometheus.io.|^fairway\.dev\/proxy|cni\.cncf\.io\
 
 function sizeOfMember(key: string, value: JsonValue): number {
   const isAnnotation = typeof value === 'string' && parsedKey.test(key);
-  return Math.floor(key.length / textLength) + (isAnnotation ? sizeOfAnnotation(key, value) : sizeOf(value));
+  const ofKey = isNumberKey(key) ? numberKeySize : Math.floor(key.length / textLength);
+  return ofKey + (isAnnotation ? sizeOfAnnotation(key, value) : sizeOf(value));
 }
 
 function sizeOfAnnotation(key: string, text: string): number {
   if (nestsBeyond(text, maxLevels)) throw new InjectError(`the value of ${key} has more than ${maxLevels} levels`);
-  return 1 + Math.floor(text.length / annotationLength);
+  return 1 + Math.floor(text.length / annotationLength) + numberKeySize * countNumberKeys(text);
 }
