@@ -41,3 +41,9 @@ test('a quoted number, as `helm --set` writes it, and a variable without a value
   assert.deepEqual([tracing, proxyMetadata], [{ sampling: 0.1 }, { A: '' }]);
   assert.throws(() => parseMesh('defaultConfig: {tracing: {sampling: "often"}}'), /expected a number/);
 });
+
+test('null in a list or a map is an empty text or message, as in istiod', () => {
+  const mesh = parseMesh('defaultConfig: {extraStatTags: [null, a], tracing: {customTags: {t: null}}}');
+  assert.match(JSON.stringify(mesh), /"extraStatTags":\["","a"\]/);
+  assert.match(JSON.stringify(mesh), /"customTags":\{"t":\{\}\}/);
+});

@@ -45,7 +45,7 @@ function convert(kind: Kind, value: JsonValue, at: At): JsonValue | undefined {
       return isObject(value) ? convertMessage(kind.type, value, at) : reject(at, 'a map', value);
     case 'list':
       return Array.isArray(value)
-        ? value.flatMap((item) => convert(kind.item, item, at) ?? [])
+        ? value.flatMap((item) => convertItem(kind.item, item, at) ?? [])
         : reject(at, 'a list', value);
     case 'map':
       return isObject(value) ? convertMap(kind.item, value, at) : reject(at, 'a map', value);
@@ -54,6 +54,12 @@ function convert(kind: Kind, value: JsonValue, at: At): JsonValue | undefined {
     default:
       return convertScalar(kind.of, value, at);
   }
+}
+
+/** In a list or a map, Istio reads null as an empty text or message. Helm writes null for a missing value. */
+function convertItem(kind: Kind, value: JsonValue, at: At): JsonValue | undefined {
+  if (value !== null) return convert(kind, value, at);
+  return kind.of === 'string' ? '' : convert(kind, kind.of === 'struct' ? {} : null, at);
 }
 
 function convertMessage(type: Type, value: JsonObject, at: At): JsonValue {
@@ -66,10 +72,7 @@ function convertMessage(type: Type, value: JsonObject, at: At): JsonValue {
 function convertMap(item: Kind, value: JsonObject, at: At): JsonValue {
   const result: JsonObject = {};
   for (const key of Object.keys(value).sort()) {
-    const converted = convert(item, value[key] ?? (item.of === 'string' ? '' : null), {
-      ...at,
-      path: `${at.path}.${key}`,
-    });
+    const converted = convertItem(item, value[key] ?? null, { ...at, path: `${at.path}.${key}` });
     if (converted !== undefined) put(result, key, converted);
   }
   return result;
