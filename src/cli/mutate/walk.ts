@@ -5,6 +5,8 @@ import { compareCodePoints } from '../../core/std/order.ts';
 import { type Ignores, ignoresAt, ignoresOf, isIgnored } from './ignore.ts';
 
 const manifestName = /\.(?:ya?ml|json)$/i;
+/** The third name that kustomize accepts for its file. */
+const kustomizationName = 'Kustomization';
 
 /** The files below a folder. Their names begin with the folder's name as given. */
 export function filesBelow(folder: string, cwd: string): readonly string[] {
@@ -21,7 +23,8 @@ function walk(folder: string, cwd: string, ignores: Ignores): readonly string[] 
     const isFolder = entry.isDirectory();
     if (entry.name.startsWith('.') || entry.name === 'node_modules' || isIgnored(ignores, path, isFolder)) return [];
     if (isFolder) return walk(name, cwd, ignoresOf(path, ignores));
-    return manifestName.test(entry.name) && isFile(entry, path) ? [relativeName(name)] : [];
+    const isManifest = manifestName.test(entry.name) || entry.name === kustomizationName;
+    return isManifest && isFile(entry, path) ? [relativeName(name)] : [];
   });
 }
 

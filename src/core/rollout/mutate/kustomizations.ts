@@ -65,7 +65,7 @@ function namespaceOf(own: Kustomization, all: Kustomizations, seen = new Set<Kus
 }
 
 function kustomizationOf(file: ManifestFile): readonly (Kustomization & { readonly value: JsonObject })[] {
-  const folder = /^(.*)\/kustomization\.ya?ml$/.exec(file.source.path ?? '')?.[1];
+  const folder = /^(.*)\/(?:kustomization\.ya?ml|Kustomization)$/.exec(file.source.path ?? '')?.[1];
   if (folder === undefined) return [];
   return objectsIn(file.source, ['namespace']).map((object) => ({
     ...object,

@@ -33,6 +33,12 @@ const rows: readonly (readonly [
     undefined,
     [],
   ],
+  [
+    'in a file without an extension',
+    { Kustomization: 'namespace: pay\nresources: [d.yaml]', 'd.yaml': shop },
+    undefined,
+    ['Kustomization'],
+  ],
   ['of other files', { 'kustomization.yaml': 'namespace: pay\nresources: [e.yaml]', 'd.yaml': shop }, undefined, []],
   ['without a namespace', { 'kustomization.yaml': 'resources: [d.yaml]', 'd.yaml': shop }, undefined, []],
   [
