@@ -19,6 +19,7 @@ import {
   valueOf,
 } from './field.ts';
 import { hookProblems } from './hook.ts';
+import { dnsLabelProblems } from './names.ts';
 import { probeFields, probeProblems } from './probe.ts';
 import { forbiddenRestart, restartProblems } from './restart.ts';
 
@@ -110,19 +111,12 @@ function commonProblems(path: string, container: Fields, known: typeof fields): 
   const policy = text(container, 'imagePullPolicy') ?? '';
   return [
     ...fieldProblems(path, container, known),
-    ...nameProblems(`${path}.name`, text(container, 'name') ?? ''),
+    ...dnsLabelProblems(`${path}.name`, text(container, 'name') ?? ''),
     ...((text(container, 'image') ?? '') === '' ? [required(`${path}.image`)] : []),
     ...(policy === '' || pullPolicies.includes(policy)
       ? []
       : [unsupported(`${path}.imagePullPolicy`, policy, pullPolicies)]),
   ];
-}
-
-function nameProblems(path: string, name: string): readonly Problem[] {
-  if (name === '') return [required(path)];
-  return /^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?$/.test(name)
-    ? []
-    : [invalid(path, name, 'must be 1 to 63 lower-case letters, digits or -, with a letter or digit at both ends')];
 }
 
 function forbiddenForInit(path: string, container: Fields): readonly Problem[] {

@@ -1,7 +1,7 @@
-// Checks ports and qualified names (of conditions and scheduling gates), as the API server does.
+// Checks ports and names (of containers, volumes, conditions and scheduling gates), as the API server does.
 
 import type { Problem } from '../../../std/errors.ts';
-import { isObjectName, labelValue } from '../../../std/object-name.ts';
+import { dnsLabel, isObjectName, labelValue } from '../../../std/object-name.ts';
 import { invalid, required } from './field.ts';
 
 /** A port by number (1–65535) or by the name of a container's port. */
@@ -21,6 +21,13 @@ function portNameProblems(path: string, name: string): readonly Problem[] {
     [name.startsWith('-') || name.endsWith('-'), 'must not begin or end with a hyphen'],
   ];
   return rules.filter(([broken]) => broken).map(([, detail]) => invalid(path, name, detail));
+}
+
+export function dnsLabelProblems(path: string, name: string): readonly Problem[] {
+  if (name === '') return [required(path)];
+  return dnsLabel.test(name)
+    ? []
+    : [invalid(path, name, 'must be 1 to 63 lower-case letters, digits or -, with a letter or digit at both ends')];
 }
 
 /** `name` or `dns.prefix/name`; name of at most 63 characters, prefix of at most 253. */

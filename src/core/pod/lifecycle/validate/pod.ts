@@ -1,4 +1,5 @@
-// Checks the lifecycle fields of a new pod, as the API server does. Other fields (volumes, security, ports) are not checked.
+// Checks the lifecycle fields of a new pod, as the API server does. Of volumes it checks only the names, which become folders.
+// Other fields (security, ports) are not checked.
 
 import type { Problem } from '../../../std/errors.ts';
 import { isObject } from '../../../std/json.ts';
@@ -24,7 +25,7 @@ import {
   valueOf,
 } from './field.ts';
 import { type ApiServer, dropGatedFields } from './gated-fields.ts';
-import { qualifiedNameProblems } from './names.ts';
+import { dnsLabelProblems, qualifiedNameProblems } from './names.ts';
 import { podResourceProblems } from './pod-resources.ts';
 
 const fieldsByKind: Partial<Record<Kind, string>> = {
@@ -59,6 +60,7 @@ export function specProblems(path: string, written: unknown, server: ApiServer):
     ...gateProblems(path, spec),
     ...containerProblems(path, spec, pod),
     ...podResourceProblems(path, spec),
+    ...items(spec, 'volumes', path).flatMap(([at, each]) => dnsLabelProblems(`${at}.name`, text(each, 'name') ?? '')),
     ...duplicateNames(path, spec),
   ];
 }

@@ -38,6 +38,13 @@ const negative = 'must be greater than or equal to 0';
 
 check([
   [
+    'the name of a volume is not a path',
+    main({}, { volumes: [{ name: 'a' }, { name: '../a' }] }),
+    [
+      'spec.volumes[1].name: Invalid value: "../a": must be 1 to 63 lower-case letters, digits or -, with a letter or digit at both ends',
+    ],
+  ],
+  [
     'PR-V/V1 a probe without a handler',
     main({ livenessProbe: {} }),
     [`${at}.livenessProbe: Required value: must specify a handler type`],
