@@ -168,7 +168,10 @@ for (const [reason, way, isTried] of [
     const { move, ways } = moverOfPod({ isRejected: true });
     ways.push(way);
     const marks: boolean[] = [];
-    const result = await move({ reason, to: 'new', kind: 'Deployment' }, (isDraining) => void marks.push(isDraining));
+    const result = await move(
+      { reason, to: 'new', kind: 'Deployment', isBackward: true },
+      (each) => void marks.push(each),
+    );
     assert.match(JSON.stringify(result), isTried ? /"failed".*; replace: only pods/ : /"failed"(?!.*; replace)/);
     assert.equal(marks.at(-1) === false, isTried);
   });

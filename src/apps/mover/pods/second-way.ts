@@ -8,8 +8,9 @@ import { chooseWay, refused, type WayContext } from './choose-way.ts';
 
 export type Failure = Extract<MoveResult, { readonly remedy: string }>;
 
+/** Other moves have no second way, because their failures must count for the limits that stop a revision. */
 export function hasSecondWay(move: Pending, ways: readonly Way[]): boolean {
-  return move.kind === 'Deployment' && ways.includes('replace') && (isUrgent(move) || move.isBackward === true);
+  return move.kind === 'Deployment' && ways.includes('replace') && isUrgent(move);
 }
 
 export class SecondWay {
@@ -40,7 +41,9 @@ export class SecondWay {
     this.#failures.set(stopKey(move), { namespace: move.namespace, failure });
     const request = { ...move, ways: ['replace'], isUrgent: isUrgent(move) } as const;
     const choice = await chooseWay(this.#context, pod, request).catch(refuseAfterError);
-    const result = 'because' in choice ? choice : await replace();
+    // As `later`, the failure in place would not be reported.
+    const obstacle = choice.kind === 'later' ? refusedForNow(choice.because) : choice;
+    const result = 'because' in obstacle ? obstacle : await replace();
     if (result.kind === 'moved') return { ...result, earlierFailure: failure.because };
     const because = `${failure.because}; replace: ${result.because}`;
     if (result.kind === 'later') return { ...result, because };
@@ -53,9 +56,10 @@ export class SecondWay {
   }
 }
 
+const refusedForNow = (because: string): Failure => refused('replace', { because, hint: 'wait for the next try' });
+
 function refuseAfterError(error: unknown): Failure {
-  if (error instanceof TransientError)
-    return refused('replace', { because: error.message, hint: 'wait for the next try' });
+  if (error instanceof TransientError) return refusedForNow(error.message);
   if (error instanceof UsageError) return refused('replace', withWayOut(error.message));
   throw error;
 }
