@@ -2,7 +2,7 @@
 import { type JsonObject, objectAt, objectsAt, textAt } from '../std/json.ts';
 import { calicoSelector } from './calico-selector.ts';
 import { controlPlaneNamespace, defaultRevision, namespaceNameKey, revisionKey } from './labels.ts';
-import { isGlobalPolicy, selectorsIn } from './pod-selectors.ts';
+import { type FoundSelector, isGlobalPolicy, selectorsIn } from './pod-selectors.ts';
 import { keysOf, type PodSelector, type Selector, workloadSelector } from './selector.ts';
 
 /** Each limit as a selector of the policy's pods with the allowed revisions. Cilium's policies can have a list of specs. */
@@ -28,18 +28,16 @@ export function istiodLimitText(pods: string): Readonly<Record<'code' | 'message
 
 function limitOf(policy: JsonObject, path: readonly string[]): readonly PodSelector[] {
   const spec = objectAt(policy, 'spec');
-  const selectorsOf = (part: JsonObject) => selectorsIn({ apiVersion: policy['apiVersion'] ?? '', spec: part });
+  const selectorsOf = (part: JsonObject, isWanted?: typeof selectsIstiod) =>
+    selectorsIn({ apiVersion: policy['apiVersion'] ?? '', spec: part }, isWanted);
   const rules = objectsAt(spec, 'egress').filter((rule) =>
     ['Allow', 'Accept'].includes(textAt(rule, 'action') ?? 'Allow'),
   );
-  const lists = rules.flatMap((rule) => [
-    ...Iterator.from(selectorsOf(rule)).filter(selectsIstiod).map(revisionsOf),
-    ...byService(rule),
-  ]);
+  const lists = rules.flatMap((rule) => [...selectorsOf(rule, selectsIstiod).map(revisionsOf), ...byService(rule)]);
   if (lists.length === 0 || lists.some(({ length }) => length === 0) || rules.some(allowsControlPlanes)) return [];
   // A policy without a selector applies to all pods.
   const subject = Object.fromEntries(Object.entries(spec).filter(([key]) => !/^(?:in|e)gress/.test(key)));
-  const [own = {}] = Array.from(selectorsOf(subject), ({ selector }) => selector);
+  const [own = {}] = selectorsOf(subject).map(({ selector }) => selector);
   const allowed = { key: revisionKey, operator: 'In', values: lists.flat() };
   const selector = { ...own, matchExpressions: [...(own.matchExpressions ?? []), allowed] };
   const crossesNamespaces = isGlobalPolicy(policy);
@@ -82,7 +80,7 @@ function byService(rule: JsonObject): readonly (readonly string[])[] {
   });
 }
 
-function selectsIstiod({ selector, namespaces }: PodSelector): boolean {
+function selectsIstiod({ selector, namespaces }: FoundSelector): boolean {
   const names = ['app', 'istio', 'app.kubernetes.io/name'].flatMap((key) => namedValues(selector, key));
   const isOfNamespace =
     namespaces?.includes(controlPlaneNamespace) === true && keysOf(selector).every((key) => key === revisionKey);

@@ -20,23 +20,41 @@ const ofPeers: ReadonlySet<string> = new Set(['sourceLabels', 'fromEndpoints', '
 /** The keys of parts that select namespaces. */
 const ofNamespaces: ReadonlySet<string> = new Set(['namespaceSelector', 'namespaces']);
 
-export function selectorsByLabel(object: JsonObject, key: string): readonly PodSelector[] {
+/** @param most the search ends after this many selectors, with or without the key */
+export function selectorsByLabel(object: JsonObject, key: string, most?: number): readonly PodSelector[] {
+  return selectorsIn(object, ({ selector }) => keysOf(selector).includes(key), most);
+}
+
+/** Only the wanted ones are kept, because an object can have 500,000 selectors. */
+export function selectorsIn(
+  object: JsonObject,
+  isWanted: (found: FoundSelector) => boolean = () => true,
+  most = Number.POSITIVE_INFINITY,
+): readonly PodSelector[] {
+  const isCalico = textAt(object, 'apiVersion')?.includes('projectcalico.org/') === true;
+  const isGlobal = isGlobalPolicy(object) || clusterKinds.test(textAt(object, 'kind') ?? '');
   const all: PodSelector[] = [];
-  // One at a time, because an object can have 500,000 selectors without the key.
-  for (const found of selectorsIn(object)) if (keysOf(found.selector).includes(key)) all.push(found);
+  const add = (written: FoundSelector): void => {
+    search.left--;
+    const found = { ...written, selector: renameKeys(written.selector, podKey) };
+    if (isWanted(found))
+      all.push({ ...found, path: [...search.path], crossesNamespaces: found.crossesNamespaces || isGlobal });
+  };
+  const search: Search = { isCalico, path: [], left: most, add };
+  searchValue(search, object);
   return all;
 }
 
-export function* selectorsIn(object: JsonObject): Iterable<PodSelector> {
-  const isCalico = textAt(object, 'apiVersion')?.includes('projectcalico.org/') === true;
-  const isGlobal = isGlobalPolicy(object) || clusterKinds.test(textAt(object, 'kind') ?? '');
-  for (const found of selectorsBelow(object, [], isCalico))
-    yield {
-      ...found,
-      selector: renameKeys(found.selector, podKey),
-      crossesNamespaces: found.crossesNamespaces || isGlobal,
-    };
+/** Its time must not grow with the depth of the values, because servers search each new version of an object. */
+interface Search {
+  readonly isCalico: boolean;
+  /** The keys to the present value. */
+  readonly path: string[];
+  left: number;
+  readonly add: (found: FoundSelector) => void;
 }
+
+export type FoundSelector = Omit<PodSelector, 'path'>;
 
 const clusterKinds = /^Cluster[A-Z]|WebhookConfiguration$/;
 
@@ -54,21 +72,32 @@ function podKey(key: string): string | undefined {
   return derived.test(plain) ? undefined : plain;
 }
 
-function* selectorsBelow(value: unknown, path: readonly string[], isCalico: boolean): Iterable<PodSelector> {
-  if (path.length > maxSelectorDepth) return;
-  if (Array.isArray(value))
-    for (const [index, item] of value.entries()) yield* selectorsBelow(item, [...path, String(index)], isCalico);
-  if (!isObject(value) || isMeshWebhook(value)) return;
+function searchValue(search: Search, value: unknown): void {
+  if (Array.isArray(value)) return searchItems(search, value, searchValue);
+  const { path, isCalico, add } = search;
+  if (path.length > maxSelectorDepth || !isObject(value) || isMeshWebhook(value)) return;
   const keys = Object.keys(value);
   const crossesNamespaces = keys.some((key) => ofNamespaces.has(key));
-  for (const key of keys.filter((each) => !ofNamespaces.has(each))) {
+  for (const key of keys) {
+    if (ofNamespaces.has(key) || search.left <= 0) continue;
     const inner = value[key];
-    const at = [...path, key];
-    if (ofPeers.has(key)) yield* peerSelectors(inner, at);
+    path.push(key);
+    if (ofPeers.has(key)) searchPeers(search, inner);
     else if (isCalico && (key === 'selector' || key === 'notSelector') && typeof inner === 'string')
-      yield { path: at, selector: (key === 'selector' ? calicoSelector : calicoNotSelector)(inner), crossesNamespaces };
-    else if (!isObject(inner) || !isSelector(at)) yield* selectorsBelow(inner, at, isCalico);
-    else yield { path: at, selector: selectorOf(inner), crossesNamespaces, namespaces: namedNamespaces(value) };
+      add({ selector: (key === 'selector' ? calicoSelector : calicoNotSelector)(inner), crossesNamespaces });
+    else if (!isObject(inner) || !isSelector(path)) searchValue(search, inner);
+    else add({ selector: selectorOf(inner), crossesNamespaces, namespaces: namedNamespaces(value) });
+    path.pop();
+  }
+}
+
+function searchItems(search: Search, items: readonly unknown[], searchItem: typeof searchValue): void {
+  const { path } = search;
+  for (let i = 0; i < items.length && search.left > 0 && path.length < maxSelectorDepth; i++) {
+    if (typeof items[i] !== 'object') continue;
+    path.push(String(i));
+    searchItem(search, items[i]);
+    path.pop();
   }
 }
 
@@ -83,10 +112,9 @@ function namedNamespaces({ namespaceSelector, namespaces }: JsonObject): readonl
   return name === undefined ? undefined : [name, ...asList(namespaces).map(labelText)];
 }
 
-function* peerSelectors(value: unknown, path: readonly string[]): Iterable<PodSelector> {
-  if (path.length > maxSelectorDepth) return;
-  if (!Array.isArray(value)) yield { path, selector: workloadSelector(value), crossesNamespaces: true };
-  else for (const [index, item] of value.entries()) yield* peerSelectors(item, [...path, String(index)]);
+function searchPeers(search: Search, value: unknown): void {
+  if (Array.isArray(value)) searchItems(search, value, searchPeers);
+  else search.add({ selector: workloadSelector(value), crossesNamespaces: true });
 }
 
 /** A subset of a DestinationRule selects by a plain map of labels. */

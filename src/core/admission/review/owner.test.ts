@@ -178,3 +178,13 @@ test('the tag default is a revision if it stands for the revision default', () =
   assert.deepEqual(of('default'), { revisions: new Set(['default']), own: [], tags: new Set() });
   assert.deepEqual(of('a'), { revisions: new Set(), tags: new Set(['default']) });
 });
+
+for (const [before, expected] of [
+  [999, true],
+  [1000, undefined],
+] as const)
+  test(`a custom kind's selector after ${before} others is ${expected ? 'found' : 'not searched, because that would block the server'}`, () => {
+    const sourceLabels = [...Array.from({ length: before }, () => ({})), { 'istio.io/rev': 'a' }];
+    const record = ownerRecord({ group: 'apps.kruise.io', kind: 'CloneSet' }, { metadata, spec: { sourceLabels } });
+    assert.equal(record?.selectsRevision, expected);
+  });

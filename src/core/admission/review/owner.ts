@@ -82,8 +82,14 @@ function selectsRevision(group: string, object: unknown): boolean {
   const spec = asObject(asObject(object)['spec']);
   if (keysOf(workloadSelector(spec['selector'])).includes(revisionKey)) return true;
   // A custom kind can have its selector anywhere.
-  return group !== 'apps' && selectorsByLabel(spec, revisionKey).some(({ path }) => !path.some(isOfScheduling));
+  return (
+    group !== 'apps' &&
+    selectorsByLabel(spec, revisionKey, mostSelectors).some(({ path }) => !path.some(isOfScheduling))
+  );
 }
+
+/** Real workloads have far fewer. The server answers no review while it reads an owner. */
+const mostSelectors = 1000;
 
 const isOfScheduling = (key: string): boolean => key === 'affinity' || key === 'topologySpreadConstraints';
 
