@@ -1,7 +1,7 @@
 // The parts of listed objects that moves read. A tenant can fill the other parts with megabytes.
 import type { ListedSet } from '../../core/progress/replace/index.ts';
 import { type Pod, proxyName, type Service, type ServiceEntry } from '../../core/sidecar/handover/index.ts';
-import { asList, asObject, type JsonObject, objectAt, objectsAt } from '../../core/std/json.ts';
+import { asList, asObject, type JsonObject, objectAt, objectOf, objectsAt } from '../../core/std/json.ts';
 import { pick } from '../../core/std/pick.ts';
 import { textMap } from '../../core/workload/index.ts';
 
@@ -64,10 +64,9 @@ function leanObject(object: JsonObject, spec: readonly string[], status: readonl
 const longestAnnotation = 2048;
 
 function metadataOf({ metadata }: JsonObject): JsonObject {
-  const annotations = Object.entries(textMap(asObject(metadata)['annotations'])).map(([key, value]) => [
-    key,
-    value.length > longestAnnotation ? '' : value,
-  ]);
+  const annotations = Object.entries(textMap(asObject(metadata)['annotations'])).map(
+    ([key, value]) => [key, value.length > longestAnnotation ? '' : value] as const,
+  );
   const keys = [
     'name',
     'uid',
@@ -77,7 +76,7 @@ function metadataOf({ metadata }: JsonObject): JsonObject {
     'creationTimestamp',
     'deletionTimestamp',
   ];
-  return { ...pick(metadata, keys), annotations: Object.fromEntries(annotations) };
+  return { ...pick(metadata, keys), annotations: objectOf(annotations) };
 }
 
 function pickEach(list: unknown, keys: readonly string[]): readonly JsonObject[] {

@@ -1,5 +1,5 @@
 // Copies of metadata with a limited size. A tenant can put a megabyte into each object, and a list keeps thousands of copies.
-import { asList, asObject, type JsonObject, objectAt, textAt } from '../../core/std/json.ts';
+import { asList, asObject, type JsonObject, objectAt, objectOf, textAt } from '../../core/std/json.ts';
 import { keptBytes } from '../../core/std/kept-bytes.ts';
 import { controllerReference, type Labels, limitName, qualifiedKind, textMap } from '../../core/workload/index.ts';
 import type { Named } from './list-objects.ts';
@@ -29,7 +29,7 @@ export function leanLabels(all: unknown): Labels {
   const isIstios = ([key]: readonly [string, string]): number => Number(key.includes('istio'));
   const entries = Object.entries(labels).sort((a, b) => isIstios(b) - isIstios(a));
   let bytes = 0;
-  return Object.fromEntries(entries.filter(([key, value]) => (bytes += keptBytes({ [key]: value })) <= labelBytes));
+  return objectOf(entries.filter(([key, value]) => (bytes += keptBytes({ [key]: value })) <= labelBytes));
 }
 
 /** Leaves out a field whose value is too large to be valid. */

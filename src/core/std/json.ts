@@ -3,6 +3,7 @@
 
 import { unicodeEscape } from './escape-controls.ts';
 import { nestsBeyond } from './nesting.ts';
+import { isNumberKey, makeSparse } from './number-keys.ts';
 
 export interface JsonObject {
   [key: string]: JsonValue;
@@ -83,8 +84,16 @@ type Defined<T> = { [K in keyof T as undefined extends T[K] ? never : K]: T[K] }
   [K in keyof T as undefined extends T[K] ? K : never]?: Exclude<T[K], undefined>;
 };
 
-/** Sets a member; `__proto__` becomes an ordinary one. */
+/** Like `Object.fromEntries`, for keys of untrusted data. */
+export function objectOf<T>(entries: Iterable<readonly [string, T]>): Record<string, T> {
+  const object: Record<string, T> = {};
+  for (const [key, value] of entries) put(object, key, value);
+  return object;
+}
+
+/** Sets a member; `__proto__` becomes an ordinary one, and a number needs no more memory than another key. */
 export function put<T>(target: Record<string, T>, key: string, value: T): void {
+  if (isNumberKey(key)) makeSparse(target);
   if (key === '__proto__')
     Object.defineProperty(target, key, { value, enumerable: true, configurable: true, writable: true });
   else target[key] = value;

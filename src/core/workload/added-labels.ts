@@ -1,4 +1,5 @@
 // Labels that pods have but their template lacks. A selector may name them beside the revision.
+import { objectOf } from '../std/json.ts';
 import { type Labels, revisionKey } from './labels.ts';
 import type { Selector } from './selector.ts';
 
@@ -22,7 +23,7 @@ export function isAddedLabel(key: string): boolean {
 export function forTemplate({ matchLabels = {}, matchExpressions = [] }: Selector, template: Labels): Selector {
   const isKnown = (key: string): boolean => Object.hasOwn(template, key) || !isAddedLabel(key);
   return {
-    matchLabels: Object.fromEntries(Object.entries(matchLabels).filter(([key]) => isKnown(key))),
+    matchLabels: objectOf(Object.entries(matchLabels).filter(([key]) => isKnown(key))),
     matchExpressions: matchExpressions.filter(({ key }) => isKnown(key)),
   };
 }
@@ -52,7 +53,7 @@ export function withoutLaterLabels(selector: Selector, labels: Labels): Selector
   const { matchLabels = {} } = selector;
   if (!namesOwnLabel(matchLabels, labels)) return selector;
   const isKept = (key: string): boolean => key === revisionKey || Object.hasOwn(labels, key) || isAddedLabel(key);
-  return { ...selector, matchLabels: Object.fromEntries(Object.entries(matchLabels).filter(([key]) => isKept(key))) };
+  return { ...selector, matchLabels: objectOf(Object.entries(matchLabels).filter(([key]) => isKept(key))) };
 }
 
 /** Whether both are equal without the added labels and the revision. */

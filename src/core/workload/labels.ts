@@ -1,5 +1,5 @@
 // The keys and namespaces by which Kubernetes and Istio decide about a workload's sidecar.
-import { asObject, type JsonObject } from '../std/json.ts';
+import { asObject, type JsonObject, objectOf } from '../std/json.ts';
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -11,7 +11,7 @@ export function textMap(map: unknown): Labels {
 }
 
 function converted(map: JsonObject): Labels {
-  return Object.fromEntries(Object.entries(map).map(([key, value]) => [key, labelText(value)]));
+  return objectOf(Object.entries(map).map(([key, value]) => [key, labelText(value)]));
 }
 
 /** A label's value as text. */

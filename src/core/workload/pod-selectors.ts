@@ -20,27 +20,24 @@ const ofPeers: ReadonlySet<string> = new Set(['sourceLabels', 'fromEndpoints', '
 /** The keys of parts that select namespaces. */
 const ofNamespaces: ReadonlySet<string> = new Set(['namespaceSelector', 'namespaces']);
 
-/** @param most the search ends after this many selectors, with or without the key */
-export function selectorsByLabel(object: JsonObject, key: string, most?: number): readonly PodSelector[] {
-  return selectorsIn(object, ({ selector }) => keysOf(selector).includes(key), most);
+export function selectorsByLabel(object: JsonObject, key: string): readonly PodSelector[] {
+  return selectorsIn(object, ({ selector }) => keysOf(selector).includes(key));
 }
 
 /** Only the wanted ones are kept, because an object can have 500,000 selectors. */
 export function selectorsIn(
   object: JsonObject,
   isWanted: (found: FoundSelector) => boolean = () => true,
-  most = Number.POSITIVE_INFINITY,
 ): readonly PodSelector[] {
   const isCalico = textAt(object, 'apiVersion')?.includes('projectcalico.org/') === true;
   const isGlobal = isGlobalPolicy(object) || clusterKinds.test(textAt(object, 'kind') ?? '');
   const all: PodSelector[] = [];
   const add = (written: FoundSelector): void => {
-    search.left--;
     const found = { ...written, selector: renameKeys(written.selector, podKey) };
     if (isWanted(found))
       all.push({ ...found, path: [...search.path], crossesNamespaces: found.crossesNamespaces || isGlobal });
   };
-  const search: Search = { isCalico, path: [], left: most, add };
+  const search: Search = { isCalico, path: [], add };
   searchValue(search, object);
   return all;
 }
@@ -50,7 +47,6 @@ interface Search {
   readonly isCalico: boolean;
   /** The keys to the present value. */
   readonly path: string[];
-  left: number;
   readonly add: (found: FoundSelector) => void;
 }
 
@@ -78,22 +74,23 @@ function searchValue(search: Search, value: unknown): void {
   if (path.length > maxSelectorDepth || !isObject(value) || isMeshWebhook(value)) return;
   const keys = Object.keys(value);
   const crossesNamespaces = keys.some((key) => ofNamespaces.has(key));
+  const namespaces = crossesNamespaces ? namedNamespaces(value) : undefined;
   for (const key of keys) {
-    if (ofNamespaces.has(key) || search.left <= 0) continue;
+    if (ofNamespaces.has(key)) continue;
     const inner = value[key];
     path.push(key);
     if (ofPeers.has(key)) searchPeers(search, inner);
     else if (isCalico && (key === 'selector' || key === 'notSelector') && typeof inner === 'string')
       add({ selector: (key === 'selector' ? calicoSelector : calicoNotSelector)(inner), crossesNamespaces });
     else if (!isObject(inner) || !isSelector(path)) searchValue(search, inner);
-    else add({ selector: selectorOf(inner), crossesNamespaces, namespaces: namedNamespaces(value) });
+    else add({ selector: selectorOf(inner), crossesNamespaces, namespaces });
     path.pop();
   }
 }
 
 function searchItems(search: Search, items: readonly unknown[], searchItem: typeof searchValue): void {
   const { path } = search;
-  for (let i = 0; i < items.length && search.left > 0 && path.length < maxSelectorDepth; i++) {
+  for (let i = 0; i < items.length && path.length < maxSelectorDepth; i++) {
     if (typeof items[i] !== 'object') continue;
     path.push(String(i));
     searchItem(search, items[i]);

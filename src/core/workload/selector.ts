@@ -1,5 +1,5 @@
 // Label selectors as API servers evaluate them (apimachinery, LabelSelectorAsSelector).
-import { asList, asObject, isObject, type JsonObject, textAt } from '../std/json.ts';
+import { asList, asObject, isObject, type JsonObject, objectOf, textAt } from '../std/json.ts';
 import { type Labels, labelText, textMap } from './labels.ts';
 
 export interface Selector {
@@ -70,7 +70,7 @@ export function renameKeys(
   };
   const labels = Object.entries(matchLabels).flatMap(([key, value]) => renamed({ key, value }));
   return {
-    matchLabels: Object.fromEntries(labels.map(({ key, value }) => [key, value])),
+    matchLabels: objectOf(labels.map(({ key, value }) => [key, value])),
     matchExpressions: matchExpressions.flatMap(renamed),
   };
 }
@@ -94,7 +94,7 @@ export function workloadSelector(value: unknown): Selector {
 /** Helm renders an unset value as null, and `kubectl apply` drops its key. */
 function withoutNulls(labels: JsonObject): Labels {
   if (!Object.values(labels).includes(null)) return textMap(labels);
-  return textMap(Object.fromEntries(Object.entries(labels).filter(([, value]) => value !== null)));
+  return textMap(objectOf(Object.entries(labels).filter(([, value]) => value !== null)));
 }
 
 function holds({ key, operator, values = [] }: Expression, labels: Labels): boolean {

@@ -179,12 +179,12 @@ test('the tag default is a revision if it stands for the revision default', () =
   assert.deepEqual(of('a'), { revisions: new Set(), tags: new Set(['default']) });
 });
 
-for (const [before, expected] of [
-  [999, true],
-  [1000, undefined],
+for (const [count, expected] of [
+  [10_000, undefined],
+  [20_000, true],
 ] as const)
-  test(`a custom kind's selector after ${before} others is ${expected ? 'found' : 'not searched, because that would block the server'}`, () => {
-    const sourceLabels = [...Array.from({ length: before }, () => ({})), { 'istio.io/rev': 'a' }];
-    const record = ownerRecord({ group: 'apps.kruise.io', kind: 'CloneSet' }, { metadata, spec: { sourceLabels } });
-    assert.equal(record?.selectsRevision, expected);
+  test(`an owner with ${count} values is ${expected ? 'not searched, and its pods keep their label' : 'searched for selectors'}`, () => {
+    const spec = { template: { sourceLabels: Array.from({ length: count }, () => ({})) } };
+    const found = ownerRecord({ group: 'apps.kruise.io', kind: 'CloneSet' }, { metadata, spec });
+    assert.equal(found?.selectsRevision, expected);
   });

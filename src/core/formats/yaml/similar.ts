@@ -87,7 +87,8 @@ function withChanges(known: KnownText, changes: readonly Change[]): JsonValue {
   const copies = new Map<Json, Holder>();
   const set = ({ holder, key }: Parent, value: Json): void => {
     const copy = copies.get(holder) ?? ((Array.isArray(holder) ? [...holder] : { ...holder }) as Holder);
-    put(copy, key as string, value);
+    if (Array.isArray(copy)) copy[Number(key)] = value;
+    else put(copy, String(key), value);
     if (copies.has(holder)) return;
     copies.set(holder, copy);
     const parent = parents.get(holder);

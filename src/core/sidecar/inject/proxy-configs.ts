@@ -1,7 +1,7 @@
 // Istio's ProxyConfig resources (networking.istio.io/v1beta1), which set concurrency, environment and image type for
 // the proxies of a mesh, a namespace or selected workloads. Which ones apply to a pod, and in which order, follows
 // istio/istio pilot/pkg/model/proxy_config.go.
-import { isObject, type JsonObject, objectAt, textAt, textsAt } from '../../std/json.ts';
+import { isObject, type JsonObject, objectAt, objectOf, textAt, textsAt } from '../../std/json.ts';
 import { keptBytes } from '../../std/kept-bytes.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import { revisionKey } from '../../workload/index.ts';
@@ -65,7 +65,7 @@ function configOf({ concurrency, environmentVariables, image }: JsonObject): Jso
   const imageType = isObject(image) ? textAt(image, 'imageType') : undefined;
   return {
     ...(Number.isInteger(concurrency) ? { concurrency: concurrency as number } : {}),
-    ...(texts.length > 0 ? { proxyMetadata: Object.fromEntries(texts) } : {}),
+    ...(texts.length > 0 ? { proxyMetadata: objectOf(texts) } : {}),
     ...(imageType === undefined ? {} : { image: { imageType } }),
   };
 }
