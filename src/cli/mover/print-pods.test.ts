@@ -77,8 +77,9 @@ async function printBoth(reason: string, ways: readonly string[]) {
 }
 
 test('the dry run warns of what a move in place can cut, but not of an edit that Krispr has not read', async () => {
-  const codesOf = async (way: string) => (await printBoth('upgrade', [way])).warnings.match(/\[[\w-]+\]$/gm);
+  const codesOf = async (...ways: string[]) => (await printBoth('upgrade', ways)).warnings.match(/\[[\w-]+\]$/gm);
   assert.deepEqual(await codesOf('in-place'), ['[requests-uncounted]', '[downloads-cut]']);
+  assert.deepEqual(await codesOf('replace', 'in-place'), await codesOf('in-place'));
   assert.equal(await codesOf('replace'), null);
 });
 

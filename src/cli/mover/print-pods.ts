@@ -107,7 +107,7 @@ async function describeWay(
   if (isSettled || !request.ways.includes('replace')) return present;
   const after = await chooseWay(context, pod, { ...request, assumesEdit: true });
   if (after.kind !== 'replace') return present;
-  return { text: `${present.text}; once new pods get ${request.to}: ${describeReplace(pod)}` };
+  return { ...present, text: `${present.text}; once new pods get ${request.to}: ${describeReplace(pod)}` };
 }
 
 /** One tenant's objects can make its reads fail. The mover then tries again, and moves the other workloads. */
