@@ -150,7 +150,7 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
     (await readControllerRefusal(cluster, pod, move, wanted.nowMs)) ??
     (await tryPatches(cluster, pod, move));
   if (ofCluster !== undefined) return refused(ofCluster);
-  const tunnels = await proxy.readTunnelWarnings(namespace);
+  const tunnels = wanted.isMover === true ? [] : await proxy.readTunnelWarnings(namespace);
   const warnings = [...lost, ...(await readWarnings(cluster, pod, move, wanted)), ...tunnels];
   const staying = warnings.some(({ code }) => code === 'bridge-stays') && stayingRefusal(pod, destination);
   if (staying && !(await proxy.isServing(destination))) return refused(staying);

@@ -59,8 +59,8 @@ async function printMoves(context: WayContext, rules: MoveRules, moves: readonly
     if (way.inPlace !== undefined) inPlace.push({ ...pending, ...way.inPlace });
   }
   io.stdout.write(`${pluralize(pods, 'pod')} to move.${obstacle}\n\n${table(rows, io.columns)}`);
-  if (moves.length > mostRows) writeLine(io.stdout, `and ${moves.length - mostRows} more`);
-  writeProblems(await readInPlaceWarnings(context.cluster, inPlace), io);
+  if (moves.length > mostRows) writeLine(io.stdout, `and ${moves.length - mostRows} more, which were not checked`);
+  writeProblems(await readInPlaceWarnings(context, inPlace), io);
   io.exitCode = 1;
 }
 

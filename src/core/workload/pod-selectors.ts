@@ -42,7 +42,6 @@ export function selectorsIn(
   return all;
 }
 
-/** Its time must not grow with the depth of the values, because servers search each new version of an object. */
 interface Search {
   readonly isCalico: boolean;
   /** The keys to the present value. */
@@ -68,6 +67,7 @@ function podKey(key: string): string | undefined {
   return derived.test(plain) ? undefined : plain;
 }
 
+/** The time of a search must not grow with the depth of the values, because servers search each new version of an object. */
 function searchValue(search: Search, value: unknown): void {
   if (Array.isArray(value)) return searchItems(search, value, searchValue);
   const { path, isCalico, add } = search;

@@ -164,8 +164,8 @@ async function lossRefusal(
   // As in place, a pod may lose configuration when it returns to the revision that it was created with.
   const isBack = goesBack(pod, request);
   const lost = all.find(({ code }) => code === 'selector-loses-pods' || (!isBack && code === 'config-loses-pods'));
-  if (lost?.code === 'config-loses-pods') return { ...configRefusal(lost, request), isLasting: true };
-  return lost && { because: `${lost.path}: ${lost.message}`, hint: lost.hint ?? '', isLasting: true };
+  if (lost?.code === 'config-loses-pods') return configRefusal(lost, request);
+  return lost && { because: `${lost.path}: ${lost.message}`, hint: lost.hint ?? '' };
 }
 
 /** The object may be the reason for a rollback. So the hint does not begin with a change that would apply it to the old revision too. */

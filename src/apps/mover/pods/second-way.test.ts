@@ -47,10 +47,3 @@ test('a failure is forgotten when its workload no longer moves to that revision'
   way.keepOnly([{ ...move, to: 'c' }]);
   assert.equal(way.earlierFailure(move), undefined);
 });
-
-test('a failure in place is reported while replace waits for a recent deploy', async () => {
-  const { pod, context } = replaceable(injected('a', '1.25.2'));
-  const young = { ...move, remutateAfterMs: 60_000 };
-  const result = await new SecondWay(context).run(pod, young, failure, () => assert.fail());
-  assert.match(JSON.stringify(result), /"refused".*first; replace: /);
-});

@@ -1,5 +1,12 @@
 // Tries `replace` after a hold or a rollback has failed in place. Some failures happen only in place, for example if the two revisions have different DNS addresses.
-import { isUrgent, type Move, type MoveResult, type Pending, stopKey } from '../../../core/progress/moves/index.ts';
+import {
+  isUrgent,
+  type Move,
+  type MoveResult,
+  mayWaitTest,
+  type Pending,
+  stopKey,
+} from '../../../core/progress/moves/index.ts';
 import { adviceToAdd, type Way } from '../../../core/rollout/fleet/index.ts';
 import type { Pod } from '../../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../../core/std/errors.ts';
@@ -16,7 +23,7 @@ export function hasSecondWay(move: Pending, ways: readonly Way[]): boolean {
 export class SecondWay {
   readonly #context: WayContext;
   /** By workload and revision. These workloads must not repeat their move in place, because each failure can lose connections. */
-  readonly #failures = new Map<string, { readonly namespace: string; readonly failure: Failure }>();
+  readonly #failures = new Map<string, { readonly move: Move; readonly failure: Failure }>();
 
   constructor(context: WayContext) {
     this.#context = context;
@@ -27,23 +34,19 @@ export class SecondWay {
     return this.#failures.get(stopKey(move))?.failure;
   }
 
-  /** All other workloads begin in place again, except in a namespace whose pods have unknown owners. */
+  /** All other workloads begin in place again. */
   keepOnly(pending: readonly Pending[]): void {
     if (this.#failures.size === 0) return;
-    const keys = new Set(pending.map(stopKey));
-    const unread = new Set(pending.filter(({ isOwnerUnread }) => isOwnerUnread).map(({ namespace }) => namespace));
-    for (const [key, { namespace }] of this.#failures)
-      if (!keys.has(key) && !unread.has(namespace)) this.#failures.delete(key);
+    const mayWait = mayWaitTest(pending);
+    for (const [key, { move }] of this.#failures) if (!mayWait(move)) this.#failures.delete(key);
   }
 
   /** Calls `replace` if that way is possible now. After a refusal that can end by itself, the mover tries `replace` again. */
   async run(pod: Pod, move: Move, failure: Failure, replace: () => Promise<MoveResult>): Promise<MoveResult> {
-    this.#failures.set(stopKey(move), { namespace: move.namespace, failure });
+    this.#failures.set(stopKey(move), { move, failure });
     const request = { ...move, ways: ['replace'], isUrgent: isUrgent(move) } as const;
     const choice = await chooseWay(this.#context, pod, request).catch(refuseAfterError);
-    // As `later`, the failure in place would not be reported.
-    const obstacle = choice.kind === 'later' ? refusedForNow(choice.because) : choice;
-    const result = 'because' in obstacle ? obstacle : await replace();
+    const result = 'because' in choice ? choice : await replace();
     if (result.kind === 'moved') return { ...result, earlierFailure: failure.because };
     const because = `${failure.because}; replace: ${result.because}`;
     if (result.kind === 'later') return { ...result, because };
@@ -56,10 +59,9 @@ export class SecondWay {
   }
 }
 
-const refusedForNow = (because: string): Failure => refused('replace', { because, hint: 'wait for the next try' });
-
 function refuseAfterError(error: unknown): Failure {
-  if (error instanceof TransientError) return refusedForNow(error.message);
+  if (error instanceof TransientError)
+    return refused('replace', { because: error.message, hint: 'wait for the next try' });
   if (error instanceof UsageError) return refused('replace', withWayOut(error.message));
   throw error;
 }

@@ -144,7 +144,7 @@ function checkRoot({ root }: Repository, io: Io): void {
   // The output of a nightly job is read only if it fails.
   if (Date.parse(expires) < io.nowMs() + soonMs / 2)
     throw new UsageError(`root.json expires at ${expires}, and machines then install nothing`, {
-      hint: 'run `fairway artifact rotate`; this command has still written to the store',
+      hint: 'run `fairway artifact rotate`; the store was updated anyway',
     });
   if (expiresSoon(expires, io.nowMs()))
     writeLine(io.stderr, `warning: root.json expires at ${expires}; renew it with \`fairway artifact rotate\``);

@@ -80,17 +80,18 @@ export function groupOf(apiVersion: string): string {
 /** False for an object that is known by its metadata only. True for a huge one, because a wrong label would orphan its pods. */
 function selectsRevision(group: string, object: unknown): boolean {
   const spec = asObject(asObject(object)['spec']);
-  if (hasTooManyValues(spec)) return true;
-  if (keysOf(workloadSelector(spec['selector'])).includes(revisionKey)) return true;
   // A custom kind can have its selector anywhere.
-  return group !== 'apps' && selectorsByLabel(spec, revisionKey).some(({ path }) => !path.some(isOfScheduling));
+  const isCustom = group !== 'apps';
+  if (hasTooManyValues(isCustom ? spec : spec['selector'])) return true;
+  if (keysOf(workloadSelector(spec['selector'])).includes(revisionKey)) return true;
+  return isCustom && selectorsByLabel(spec, revisionKey).some(({ path }) => !path.some(isOfScheduling));
 }
 
 /** Real workloads have far fewer. The server answers no review while it reads an owner. */
 const mostValues = 20_000;
 
-function hasTooManyValues(spec: JsonObject): boolean {
-  const values: unknown[] = [spec];
+function hasTooManyValues(root: unknown): boolean {
+  const values = [root];
   for (const value of values) {
     const inner = Array.isArray(value) ? asList(value) : Object.values(asObject(value));
     if (values.length + inner.length > mostValues) return true;

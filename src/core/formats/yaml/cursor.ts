@@ -56,7 +56,8 @@ const maxNumberKeys = 200;
 export function setKey(reader: Reader, map: Record<string, Json>, key: string, value: Json): void {
   if (isNumberKey(key)) {
     reader.repeated += maxRepeated / maxNumberKeys;
-    if (reader.repeated > maxRepeated) fail(reader, `too many keys are numbers; at most ${maxNumberKeys} are allowed`);
+    if (reader.repeated > maxRepeated)
+      fail(reader, `too many keys are numbers; at most ${maxNumberKeys} are allowed, and fewer with aliases`);
   }
   put(map, key, value);
 }

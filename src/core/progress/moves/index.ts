@@ -22,5 +22,5 @@ export {
   passMs,
   type Schedule,
 } from './schedule.ts';
-export { type MoveResult, remedyOf } from './stops.ts';
+export { type MoveResult, mayWaitTest, remedyOf } from './stops.ts';
 export { Vacancies } from './vacancies.ts';

@@ -37,19 +37,25 @@ export type MoveResult =
 
 /** Most refusals also end when a pod of the workload is marked as moving. A try alone is not enough, because most are refused again. */
 export function remainingStops(stops: readonly Stop[], pending: readonly Pending[], nowMs: number): readonly Stop[] {
-  const workloads = new Set(pending.map(stopKey));
+  const mayWait = mayWaitTest(pending);
   const begun = new Set(pending.filter(({ reason }) => reason === 'interrupted').map(stopKey));
-  const unread = new Set(pending.filter(({ isOwnerUnread }) => isOwnerUnread).map(({ namespace }) => namespace));
   const stopsOthers = stopsOthersTest(stops, pending);
   return stops.flatMap((stop) => {
     if (endsWithMove(stop) && begun.has(stopKey(stop))) return [];
     // Jobs also fail for their own reasons, so they must not stop a cluster for long.
     if (stop.keptUntil !== undefined) return nowMs < (parseRfc3339(stop.keptUntil) ?? 0) ? stop : [];
-    if (workloads.has(stopKey(stop)) || unread.has(stop.namespace)) return stop;
+    if (mayWait(stop)) return stop;
     // The stop may still count for other workloads. Without `from`, Krispr does not downgrade pods that have arrived.
     const { from: _, ...counted } = stop;
     return stopsOthers(stop) ? counted : [];
   });
+}
+
+/** Whether a workload may still wait for a revision. That is assumed while pods of its namespace have unknown owners. */
+export function mayWaitTest(pending: readonly Pending[]): (move: Parameters<typeof stopKey>[0]) => boolean {
+  const workloads = new Set(pending.map(stopKey));
+  const unread = new Set(pending.filter(({ isOwnerUnread }) => isOwnerUnread).map(({ namespace }) => namespace));
+  return (move) => workloads.has(stopKey(move)) || unread.has(move.namespace);
 }
 
 export function stopsAfter(stops: readonly Stop[], begun: Move, result: MoveResult, nowMs: number): readonly Stop[] {

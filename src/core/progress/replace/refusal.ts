@@ -98,7 +98,6 @@ export function selectingRefusal(pod: Pod, objects: readonly JsonObject[]): Refu
   return {
     because: `${titleOf(changed)} selects pods by the label ${hashKey}`,
     hint: `select by other labels, ${hint}`,
-    isLasting: true,
   };
 }
 
@@ -136,7 +135,6 @@ function budgetRefusal(pod: Pod, objects: readonly JsonObject[]): Refusal | unde
     return {
       because: `${titleOf(budget)} and ${titleOf(second)} both select the pod, so Kubernetes denies its eviction`,
       hint: 'change their selectors so that only one selects it',
-      isLasting: true,
     };
   const { currentHealthy = 0, desiredHealthy = 0 } = objectAt(budget, 'status');
   const isReady = isPodReady(pod);

@@ -9,7 +9,7 @@ export interface Refusal {
   readonly hint?: string;
   /** Set if programs can see when the cause has gone. */
   readonly cause?: 'namespace-label' | undefined;
-  /** Set by the way `replace` if the cause lasts until a person changes the workload or an object that selects it. */
+  /** Set by the way `replace` if the cause lasts until the workload is changed. Other refusals are tried again. */
   readonly isLasting?: true;
 }
 
