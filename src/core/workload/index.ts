@@ -122,7 +122,7 @@ export {
   pinnedImageOf,
 } from './pinned-image.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
-export { selectorsByLabel } from './pod-selectors.ts';
+export { selectorsByLabel, selectorsIn } from './pod-selectors.ts';
 export { hasUncountedSleep, preStopSeconds } from './pre-stop-seconds.ts';
 export { suppliesProxyFiles } from './proxy-files.ts';
 export { endingRequest, findRequest, longestHookSeconds } from './proxy-hook.ts';

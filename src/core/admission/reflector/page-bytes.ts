@@ -2,10 +2,10 @@
 
 /**
  * After a larger page, the next request is for fewer objects. Bytes alone do not limit the memory, because the parser needs 64 bytes
- * for each `{},`. A page of one object has no limit, because etcd limits the object.
+ * for each `{},`, and 260 for an object whose key is new to V8. A page of one object has no limit, because etcd limits the object.
  */
 export function pageLimits(objects: number): { readonly maxBytes?: number; readonly maxValues?: number } {
-  return objects > 1 ? { maxBytes: 32 * 2 ** 20, maxValues: 2_000_000 } : {};
+  return objects > 1 ? { maxBytes: 32 * 2 ** 20, maxValues: 750_000 } : {};
 }
 
 /** The number of objects to request after a page was too long. */

@@ -20,3 +20,16 @@ for (const [what, object, isRefused] of [
     const pod = podOf('old', true, { labels: { role: 'leader', ...zone } });
     assert.equal(addedLabelRefusal(pod, podOf('new', true), object) !== undefined, isRefused);
   });
+
+test('an object is searched once, however many labels the pod has got', () => {
+  const labels = Object.fromEntries(Array.from({ length: 100 }, (_, i) => [`k${i}`, 'x']));
+  let searches = 0;
+  const spec = {
+    get podSelector() {
+      searches++;
+      return {};
+    },
+  };
+  addedLabelRefusal(podOf('old', true, { labels }), podOf('new', true), { kind: 'NetworkPolicy', metadata, spec });
+  assert.equal(searches, 1);
+});

@@ -4,9 +4,10 @@ import type { Pod, Refusal } from '../../sidecar/handover/index.ts';
 import { type JsonObject, nameOf, objectAt, textAt } from '../../std/json.ts';
 import {
   isNear,
+  keysOf,
   type PodSelector,
   revisionKey,
-  selectorsByLabel,
+  selectorsIn,
   selects,
   topologyKeys,
 } from '../../workload/index.ts';
@@ -22,9 +23,14 @@ export function addedLabelRefusal(pod: Pod, created: Pod, object: JsonObject): R
   const [before = {}, after = {}] = [pod, created].map(({ metadata }) => metadata.labels);
   const [kind = '', metadata] = [textAt(object, 'kind'), objectAt(object, 'metadata')];
   const own = { kind, name: nameOf(metadata), namespace: textAt(metadata, 'namespace') };
+  const added = new Set(addedLabels(pod, created));
   const loses = (each: PodSelector): boolean =>
     isNear({ ...each, ...own }, own.namespace) && selects(each.selector, before) && !selects(each.selector, after);
-  const key = addedLabels(pod, created).find((each) => selectorsByLabel(object, each).some(loses));
+  // One search for all labels, because a pod can have hundreds.
+  const key = selectorsIn(object, ({ selector }) => keysOf(selector).some((each) => added.has(each)))
+    .filter(loses)
+    .flatMap(({ selector }) => keysOf(selector))
+    .find((each) => added.has(each));
   if (key === undefined) return undefined;
   return {
     because: `${kind} ${own.name} selects the pod by the label ${key}, which a new pod would not have`,
