@@ -219,6 +219,19 @@ test('a rollback also moves the only pod of a Service if its proxy keeps crashin
   assert.equal(podsIn(namespace)[0]?.metadata.uid, pod.metadata.uid);
 });
 
+test('a rollback that fails in place replaces the pod, and no request is lost', async (t) => {
+  edit(newer, 'replace');
+  await untilMoved(t, newer);
+  // The pod's successor does not have this annotation.
+  kubectl(['-n', namespace, 'annotate', 'pods', '--all', 'sidecar.istio.io/proxyImage=rig.test/proxyv2:missing']);
+  const single = deployments.filter(({ name }) => name === 'single');
+  await withoutLoss(t, single, async () => {
+    edit(older, 'in-place, replace');
+    await untilMoved(t, older);
+  });
+  await mover.logs('earlierFailure');
+});
+
 test('a hold moves all replicas of a workload that its revision has made unready', async () => {
   const held = 'mover-held';
   const haveMoved = (revision: Revision): boolean => podsIn(held).every((pod) => hasMoved(pod, revision));
