@@ -68,9 +68,11 @@ export function renameKeys(
     const key = rename(term.key);
     return key === undefined ? [] : [{ ...term, key }];
   };
-  const labels = Object.entries(matchLabels).flatMap(([key, value]) => renamed({ key, value }));
+  // A selector can have 100,000 labels, and copying them is slow.
+  const isSame = Object.keys(matchLabels).every((key) => rename(key) === key);
+  const labels = isSame ? [] : Object.entries(matchLabels).flatMap(([key, value]) => renamed({ key, value }));
   return {
-    matchLabels: objectOf(labels.map(({ key, value }) => [key, value])),
+    matchLabels: isSame ? matchLabels : objectOf(labels.map(({ key, value }) => [key, value])),
     matchExpressions: matchExpressions.flatMap(renamed),
   };
 }
