@@ -21,7 +21,7 @@ for (const [what, object, isRefused] of [
     assert.equal(addedLabelRefusal(pod, podOf('new', true), object) !== undefined, isRefused);
   });
 
-test('an object is searched once, however many labels the pod has got', () => {
+test('an object is searched once for all added labels of a pod', () => {
   const labels = Object.fromEntries(Array.from({ length: 100 }, (_, i) => [`k${i}`, 'x']));
   let searches = 0;
   const spec = {

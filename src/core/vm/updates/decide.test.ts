@@ -591,3 +591,9 @@ test('namespaces whose spread began at the same time are one wave', () => {
     [{ to: '1-2', since: '2026-01-05T00:00:00Z', namespaces: ['a', 'b'] }],
   );
 });
+
+test('a start before 1970 is ignored, because the API server would reject a status with that time', () => {
+  const tags = { [tagKeys.rollout]: '1-2@0000-01-01T00:00:00+23:59' };
+  const machines = machinesOf(many(1)).map((each) => ({ ...each, tags }));
+  assert.equal(rolloutStartMs(machines, '1-2', nowMs), undefined);
+});

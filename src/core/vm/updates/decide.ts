@@ -124,14 +124,14 @@ export function rolloutTag(target: string, startMs: number): Tags {
 
 /**
  * The latest recorded time, because a machine that was stopped may have that of an earlier attempt. Undefined if that time is of another
- * revision: the target's is then from an earlier roll-out. A time far in the future is from a wrong clock.
+ * revision: the target's is then from an earlier roll-out. A time before 1970 or far in the future is wrong.
  */
 export function rolloutStartMs(machines: readonly CloudMachine[], target: string, nowMs: number): number | undefined {
   const texts = new Set(machines.map(({ tags }) => tags[tagKeys.rollout] ?? ''));
   const starts = [...texts].flatMap((text) => {
     const [revision, time] = text.split('@');
     const ms = parseTimestamp(time);
-    return ms === undefined || ms > nowMs + clockSkewMs ? [] : { revision, ms };
+    return ms === undefined || ms < 0 || ms > nowMs + clockSkewMs ? [] : { revision, ms };
   });
   const latestMs = Math.max(...starts.map(({ ms }) => ms));
   return starts.some(({ revision, ms }) => revision === target && ms === latestMs) ? latestMs : undefined;
