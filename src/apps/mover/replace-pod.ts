@@ -22,7 +22,7 @@ import type { PodHttp } from '../../ports/pod-http.ts';
 import { lastDeployMs } from './last-deploy.ts';
 import { sourceOf } from './new-pod.ts';
 import { patiently } from './patiently.ts';
-import { bodyOf, type PodName, sendTo } from './pod-client.ts';
+import { bodyOf, type PodName, readAt, sendTo } from './pod-client.ts';
 import { withWayOut } from './refusals.ts';
 import { SuccessorCheck } from './replace-defects.ts';
 import {
@@ -77,7 +77,7 @@ export async function replacePod(dependencies: ReplaceDependencies, old: OldPod)
   let { to } = old;
   let successors: SuccessorCheck | undefined;
   const step = async (): Promise<Outcome | undefined> => {
-    const pod = await sendTo<Pod>(cluster, { method: 'GET', path: pathOf(old) });
+    const pod = await readAt<Pod>(cluster, pathOf(old));
     if (pod === undefined || pod.metadata.uid !== old.uid || pod.metadata.deletionTimestamp !== undefined)
       return { kind: 'gone' };
     const hasBegun = pod.metadata.annotations?.[replacedKey] !== undefined;

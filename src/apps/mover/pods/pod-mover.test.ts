@@ -184,3 +184,11 @@ test('a proxy that lacks configuration does not lead to replace, and no other po
   assert.match(JSON.stringify(result), /"failed".*rejected its configuration(?!.*; replace)/);
   assert.deepEqual([marks.length > 1, marks.includes(true)], [true, false]);
 });
+
+test('a move of a huge pod waits while another one runs, and counts as no refusal', async () => {
+  const { pod, move } = moverOfPod({});
+  Object.assign(pod.metadata, { finalizers: ['x'.repeat(3 * 2 ** 20)] });
+  const [first, second] = await Promise.all([1, 2].map(() => move({ to: 'new', reason: 'upgrade' })));
+  assert.equal(first?.kind, 'moved');
+  assert.match(JSON.stringify(second), /"later".*its objects are large/);
+});

@@ -21,6 +21,7 @@ import { withWayOut } from '../refusals.ts';
 import { replacePod } from '../replace-pod.ts';
 import { StartLimit } from '../start-limit.ts';
 import { chooseWay, isWebhookDown, refused, type WayContext } from './choose-way.ts';
+import { LargeObjects, NoRoomError } from './large-objects.ts';
 import { failed, gone, resultOf, withRevision } from './result.ts';
 import { type Failure, hasSecondWay, SecondWay } from './second-way.ts';
 import { SharedGates } from './shared-gates.ts';
@@ -34,24 +35,32 @@ interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'>, Pick<M
   readonly signal: AbortSignal;
 }
 
+interface Running extends MoveOptions {
+  readonly context: PodMoverContext;
+}
+
 /** `fairway move` gets this time to start its bridge. Only a bridge shows how long ago the command began. */
 const bridgeStartMs = 10_000;
 
 export class PodMover {
   readonly #context: PodMoverContext;
-  readonly secondWay: SecondWay;
+  readonly secondWay = new SecondWay();
   readonly #shared = { proven: new ProvenProxies(), starts: new StartLimit() };
   readonly #gates: SharedGates;
+  readonly #large = new LargeObjects();
 
   constructor(context: PodMoverContext) {
     this.#context = context;
     this.#gates = new SharedGates(context);
-    this.secondWay = new SecondWay(context);
   }
 
   /** @throws if the cluster does not answer or the signal aborts; another call continues */
   async move(move: Move, options: MoveOptions): Promise<MoveResult> {
-    return await this.#move(move, options).catch((error: unknown) => {
+    const result = this.#large.use(this.#context.cluster, move.namespace, (cluster) =>
+      this.#move(move, { ...options, context: { ...this.#context, cluster } }),
+    );
+    return await result.catch((error: unknown): MoveResult => {
+      if (error instanceof NoRoomError) return { kind: 'later', because: error.message };
       if (!(error instanceof UsageError)) throw error;
       const [way = 'in-place'] = options.ways;
       // The status would not show this refusal for a pod that is in the middle of its move.
@@ -59,11 +68,11 @@ export class PodMover {
     });
   }
 
-  async #move(move: Move, options: MoveOptions): Promise<MoveResult> {
+  async #move(move: Move, options: Running): Promise<MoveResult> {
     const { namespace, to } = move;
-    const client = new PodClient(this.#context, { namespace, ...move.pod });
+    const client = new PodClient(options.context, { namespace, ...move.pod });
     const isOfCommand = move.from === to && (move.reason === 'held' || move.reason === 'rollback');
-    if (isOfCommand) await this.#context.sleep(bridgeStartMs);
+    if (isOfCommand) await options.context.sleep(bridgeStartMs);
     const pod = await client.read();
     if (pod === undefined || isOver(pod)) return gone;
     const { annotations = {} } = pod.metadata;
@@ -71,18 +80,18 @@ export class PodMover {
     if (annotations[moverKey] === 'moving') return await this.#resume(client, pod, move, options);
     if (move.reason === 'interrupted' || (isOfCommand && !hasUnfinishedCall(pod)))
       return { kind: 'later', because: 'its move has ended' };
-    const because = busyBecause(pod, this.#context.nowMs(), isUrgent(move) ? to : undefined);
+    const because = busyBecause(pod, options.context.nowMs(), isUrgent(move) ? to : undefined);
     if (because !== undefined) return { kind: 'later', because };
     if (move.reason === 'bridged' || move.reason === 'crashed') return await this.#resume(client, pod, move, options);
     return await this.#begin(client, pod, move, options);
   }
 
-  async #begin(client: PodClient, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
+  async #begin(client: PodClient, pod: Pod, move: Move, options: Running): Promise<MoveResult> {
     const { ways } = options;
     const mayReplace = hasSecondWay(move, ways);
     const earlier = mayReplace ? this.secondWay.earlierFailure(move) : undefined;
     if (earlier !== undefined) return await this.#replaceAfter(earlier, pod, move, options);
-    const choice = await chooseWay(this.#context, pod, { ...move, ways, isUrgent: isUrgent(move) });
+    const choice = await chooseWay(options.context, pod, { ...move, ways, isUrgent: isUrgent(move) });
     if (choice.kind === 'replace') return await this.#replace(move, move.to, options);
     if (choice.kind !== 'in-place') return choice;
     const defects = new Set<DefectKind>();
@@ -94,16 +103,17 @@ export class PodMover {
     return await this.#replaceAfter(result, after, move, options);
   }
 
-  async #replaceAfter(failure: Failure, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
+  async #replaceAfter(failure: Failure, pod: Pod, move: Move, options: Running): Promise<MoveResult> {
     options.onDraining(false);
-    return await this.secondWay.run(pod, move, failure, () => {
+    const replace = (): Promise<MoveResult> => {
       options.signal.throwIfAborted();
       return this.#replace(move, move.to, options);
-    });
+    };
+    return await this.secondWay.run(pod, move, failure, { context: options.context, replace });
   }
 
   /** Finishes the move that the pod records, or takes it back. An upgrade to a third revision has to wait for its turn. */
-  async #resume(client: PodClient, pod: Pod, move: Move, options: MoveOptions): Promise<MoveResult> {
+  async #resume(client: PodClient, pod: Pod, move: Move, options: Running): Promise<MoveResult> {
     const { namespace, to: wanted, isRecalled = false } = move;
     const request = { namespace, ways: ['in-place'], hasBegun: true } as const;
     const recorded = revisionName(proxyRevision(pod.metadata) ?? '');
@@ -111,7 +121,7 @@ export class PodMover {
     const wasRescue = recordOf(pod)?.isRescue === true;
     // A move that undoes an upgrade is a rescue. One that undoes a rescue is an upgrade.
     const isRescue = isRecalled || (to === recorded ? wasRescue : !wasRescue);
-    let choice = await chooseWay(this.#context, pod, { ...request, to, isUrgent: isRescue }).catch(
+    let choice = await chooseWay(options.context, pod, { ...request, to, isUrgent: isRescue }).catch(
       async (error: unknown) => {
         // No proxy serves the pod, so it cannot wait for the injector.
         if (hasLostBridge(pod) && isWebhookDown(error)) await this.#restoreFirst(client, pod, namespace, options);
@@ -120,7 +130,7 @@ export class PodMover {
     );
     // Otherwise a move that has been stopped would leave the pod on its bridge.
     if (isRecalled && choice.kind === 'refused')
-      choice = await chooseWay(this.#context, pod, { ...request, to: recorded });
+      choice = await chooseWay(options.context, pod, { ...request, to: recorded });
     const continuesUpgrade = move.reason === 'interrupted' && !isRescue && !wasRescue;
     if (choice.kind === 'in-place')
       return withRevision(
@@ -133,7 +143,7 @@ export class PodMover {
   }
 
   /** A rescue that fails with a newer image of the pod's first revision gets a second try with its first image. */
-  async #inPlaceOrFirst(client: PodClient, move: PodMove, options: MoveOptions): Promise<MoveResult> {
+  async #inPlaceOrFirst(client: PodClient, move: PodMove, options: Running): Promise<MoveResult> {
     const result = await this.#inPlace(client, move, options);
     const pod = result.kind === 'failed' && move.isRescue === true ? await client.read() : undefined;
     const first = pod && recordOf(pod)?.from;
@@ -143,14 +153,14 @@ export class PodMover {
   }
 
   /** The way back to the proxy that the pod was created with needs no injector. Undefined if it is refused. */
-  async #restoreFirst(client: PodClient, pod: Pod, namespace: string, options: MoveOptions) {
+  async #restoreFirst(client: PodClient, pod: Pod, namespace: string, options: Running) {
     const to = recordOf(pod)?.from.revision ?? '';
     const request = { namespace, to, ways: ['in-place'], hasBegun: true, isUrgent: true, mayRenew: false } as const;
-    const choice = await chooseWay(this.#context, pod, request);
+    const choice = await chooseWay(options.context, pod, request);
     return choice.kind === 'in-place' ? await this.#inPlace(client, choice.move, options) : undefined;
   }
 
-  async #inPlace(client: PodClient, move: PodMove, options: MoveOptions): Promise<MoveResult> {
+  async #inPlace(client: PodClient, move: PodMove, options: Running): Promise<MoveResult> {
     await client.mark('moving');
     const outcome = await this.#handOver(move, options);
     const after = await client.read();
@@ -159,7 +169,7 @@ export class PodMover {
     return resultOf(outcome, after, move);
   }
 
-  async #handOver(move: PodMove, options: MoveOptions): Promise<Outcome> {
+  async #handOver(move: PodMove, options: Running): Promise<Outcome> {
     const { connectionsMs, onDraining, signal } = options;
     // While a bridge with a defect drains, no other pod of the workload may get one.
     let hasDefect = false;
@@ -168,7 +178,7 @@ export class PodMover {
       onDraining(false);
       options.onDefect?.(kind);
     };
-    const context = { ...this.#context, ...this.#shared, policy: { ...usualPolicy, connectionsMs }, onDefect };
+    const context = { ...options.context, ...this.#shared, policy: { ...usualPolicy, connectionsMs }, onDefect };
     try {
       return await this.#gates.use(move.namespace, (gate) =>
         movePod({ ...context, gate }, move, (step) => {
@@ -183,12 +193,12 @@ export class PodMover {
     }
   }
 
-  async #replace(move: Move, to: string | undefined, { signal }: MoveOptions): Promise<MoveResult> {
+  async #replace(move: Move, to: string | undefined, { signal, context }: Running): Promise<MoveResult> {
     const { namespace, pod, isRecalled } = move;
     // The record of an interrupted replacement says whether it is a rescue.
     const old = { namespace, ...pod, to, isRecalled, isRescue: isUrgent(move) && move.reason !== 'interrupted' };
-    const sleep = (ms: number): Promise<void> => this.#context.sleep(ms).then(() => signal.throwIfAborted());
-    const outcome = await replacePod({ ...this.#context, sleep }, old);
+    const sleep = (ms: number): Promise<void> => context.sleep(ms).then(() => signal.throwIfAborted());
+    const outcome = await replacePod({ ...context, sleep }, old);
     if (isRecalled && outcome.kind === 'refused') return { kind: 'later', because: 'its replacement was undone' };
     if (outcome.kind === 'failed') return failed('replace', outcome.because);
     if (outcome.kind === 'refused') return { ...refused('replace', outcome), pauseMs: outcome.pauseMs };

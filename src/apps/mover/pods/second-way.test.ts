@@ -17,8 +17,9 @@ function secondWay(status = 200) {
     request.method === 'POST' && status !== 200
       ? { status, body: { message: 'exceeded quota' } }
       : await context.cluster.send(request);
-  const way = new SecondWay({ ...context, cluster: { ...context.cluster, send } });
-  return { way, run: (result: MoveResult) => way.run(pod, move, failure, async () => result) };
+  const [way, own] = [new SecondWay(), { ...context, cluster: { ...context.cluster, send } }];
+  const run = (result: MoveResult) => way.run(pod, move, failure, { context: own, replace: async () => result });
+  return { way, run };
 }
 
 const undone: MoveResult = { kind: 'refused', way: 'replace', because: 'undone', remedy: 'wait' };

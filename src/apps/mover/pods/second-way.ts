@@ -12,6 +12,7 @@ import type { Pod } from '../../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../../core/std/errors.ts';
 import { withWayOut } from '../refusals.ts';
 import { chooseWay, refused, type WayContext } from './choose-way.ts';
+import { NoRoomError } from './large-objects.ts';
 
 export type Failure = Extract<MoveResult, { readonly remedy: string }>;
 
@@ -20,14 +21,14 @@ export function hasSecondWay(move: Pending, ways: readonly Way[]): boolean {
   return move.kind === 'Deployment' && ways.includes('replace') && isUrgent(move);
 }
 
+interface Replacing {
+  readonly context: WayContext;
+  readonly replace: () => Promise<MoveResult>;
+}
+
 export class SecondWay {
-  readonly #context: WayContext;
   /** By workload and revision. These workloads must not repeat their move in place, because each failure can lose connections. */
   readonly #failures = new Map<string, { readonly move: Move; readonly failure: Failure }>();
-
-  constructor(context: WayContext) {
-    this.#context = context;
-  }
 
   /** The failure in place of a pod of the same workload. */
   earlierFailure(move: Move): Failure | undefined {
@@ -42,10 +43,10 @@ export class SecondWay {
   }
 
   /** Calls `replace` if that way is possible now. After a refusal that can end by itself, the mover tries `replace` again. */
-  async run(pod: Pod, move: Move, failure: Failure, replace: () => Promise<MoveResult>): Promise<MoveResult> {
+  async run(pod: Pod, move: Move, failure: Failure, { context, replace }: Replacing): Promise<MoveResult> {
     this.#failures.set(stopKey(move), { move, failure });
     const request = { ...move, ways: ['replace'], isUrgent: isUrgent(move) } as const;
-    const choice = await chooseWay(this.#context, pod, request).catch(refuseAfterError);
+    const choice = await chooseWay(context, pod, request).catch(refuseAfterError);
     const result = 'because' in choice ? choice : await replace();
     if (result.kind === 'moved') return { ...result, earlierFailure: failure.because };
     const because = `${failure.because}; replace: ${result.because}`;
@@ -60,7 +61,7 @@ export class SecondWay {
 }
 
 function refuseAfterError(error: unknown): Failure {
-  if (error instanceof TransientError)
+  if (error instanceof TransientError && !(error instanceof NoRoomError))
     return refused('replace', { because: error.message, hint: 'wait for the next try' });
   if (error instanceof UsageError) return refused('replace', withWayOut(error.message));
   throw error;
