@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readAllSendQueues, readSendQueues } from './sockets.ts';
+import { countOutbound, readAllSendQueues, readSendQueues } from './sockets.ts';
 
 const heading = '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode';
 
@@ -20,3 +20,23 @@ for (const [what, socket, ofEnvoy, ofAll] of [
     );
     assert.deepEqual(counts, [ofEnvoy, ofAll]);
   });
+
+const [pod, service] = ['0700000A', '0A00600A'];
+const [pod6, service6] = ['000000FD000000000000000007000000', '000001FD00000000000000000A000000'];
+const justEnded = '06 0:0 03:00001766';
+
+for (const [what, socket, expected] of [
+  ['an open connection', `0100007F:3A99 ${pod}:C350 01 0:0 00:0`, 1],
+  ['a call that Envoy has just closed', `0100007F:3A99 ${pod}:C350 ${justEnded}`, 1],
+  ['a call that the application has just closed', `${pod}:C350 ${service}:0050 ${justEnded}`, 1],
+  ['the same with IPv6', `${pod6}:C350 ${service6}:0050 ${justEnded}`, 1],
+  ['a call that ended two seconds ago', `${pod}:C350 ${service}:0050 06 0:0 03:000016A8`, 0],
+  ["Envoy's connection to istiod or to an upstream", `${pod}:C350 ${service}:3AA4 01 0:0 00:0`, 0],
+  ['a probe', `${pod}:3AAD ${service}:C350 ${justEnded}`, 0],
+  ["the agent's request to Envoy", `0100007F:C350 0100007F:3A98 ${justEnded}`, 0],
+  ["the agent's request to the application", `${pod}:C350 ${pod}:1F90 ${justEnded}`, 0],
+  ['an inbound request to the application', `0600007F:C350 ${pod}:1F90 ${justEnded}`, 0],
+  ['an inbound request with IPv6', `00000000000000000000000006000000:C350 ${pod6}:1F90 ${justEnded}`, 0],
+] as const)
+  test(`outbound connections: ${what}`, () =>
+    assert.equal(countOutbound(`${heading}\n0: ${socket} 0 0 0\n`), expected));

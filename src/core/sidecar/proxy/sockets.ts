@@ -8,6 +8,11 @@ export const connectionTables: readonly string[] = ['/proc/net/tcp', '/proc/net/
 /** iptables redirects the application's connections to this port of Envoy. */
 const outboundPort = 15_001;
 const established = '01';
+const timeWait = '06';
+/** By default, Linux gives clients ports from here on. */
+const firstClientPort = 32_768;
+/** 127.0.0.0/8, also inside an IPv6 address, and ::1 and ::6, from which Envoy calls the application. The bytes of each word are reversed. */
+const loopback = /^(?:(?:0{16}FFFF0000)?.{6}7F|0{25}[16]0{6})$/;
 /** The kernel sends this much at once (the first congestion window). */
 const smallQueueBytes = 16_384;
 /** This timer runs while the client's window is closed. */
@@ -17,16 +22,47 @@ const mostUnanswered = 3;
 
 function socketsOf(tables: string) {
   return tables.split('\n').map((line) => {
-    const [, local = '', , state, queues = '', timer = '', retransmits = '', , probes] = line.trim().split(/\s+/);
+    const [, local = '', remote = '', state, queues = '', timer = '', retransmits = '', , probes] = line
+      .trim()
+      .split(/\s+/);
     const [port, unsentBytes] = [local.split(':')[1] ?? '', queues].map((hex) => Number.parseInt(hex, 16));
     const isLost = Math.max(Number.parseInt(retransmits, 16), Number(probes)) >= mostUnanswered;
-    return { port, state, isBlocked: timer.startsWith(windowTimer), isLost, unsentBytes: unsentBytes ?? 0 };
+    return {
+      local,
+      remote,
+      timer,
+      port,
+      state,
+      isBlocked: timer.startsWith(windowTimer),
+      isLost,
+      unsentBytes: unsentBytes ?? 0,
+    };
   });
 }
 
-/** The number of established connections to Envoy's outbound port. Istio's bootstrap leaves the counters of listeners out. */
+/**
+ * The number of outbound connections that are open or have ended within the last second. Short calls are rarely open during a check,
+ * and Istio's bootstrap leaves the counters of listeners out.
+ */
 export function countOutbound(tables: string): number {
-  return socketsOf(tables).filter(({ port, state }) => port === outboundPort && state === established).length;
+  return socketsOf(tables).filter((socket) =>
+    hasJustEnded(socket)
+      ? socket.port === outboundPort || isClientOfOtherHost(socket)
+      : socket.port === outboundPort && socket.state === established,
+  ).length;
+}
+
+type Socket = ReturnType<typeof socketsOf>[number];
+
+/** The side that closes first stays in TIME_WAIT for 60 s. The table shows the rest in hundredths of a second. */
+function hasJustEnded({ state, timer }: Socket): boolean {
+  return state === timeWait && Number.parseInt(timer.split(':')[1] ?? '', 16) > 5900;
+}
+
+/** The application's side of a redirected connection has the original destination. Probes and the agent's requests do not count. */
+function isClientOfOtherHost({ local, remote, port = 0 }: Socket): boolean {
+  const [from = '', to] = [local, remote].map((each) => each.split(':')[0]);
+  return port >= firstClientPort && from !== to && !loopback.test(from);
 }
 
 /** Whether `readSendQueues` can change a reading. If another proxy serves the same ports, the kernel keeps sending after this one has ended. */
