@@ -57,7 +57,9 @@ function answer({ url = '', headers }: IncomingMessage, response: ServerResponse
   if (query.has('watch')) return response.flushHeaders();
   const plural = pathname.split('/').at(-1) ?? '';
   const selector = query.get('fieldSelector') ?? '';
-  const all = selector.includes('status.phase!=Running') ? noObjects : (kinds[plural] ?? noObjects);
+  // All pods run, and no Deployment is an istiod.
+  const isEmpty = /phase(?:!=Running|=Pending)/.test(selector) || query.get('labelSelector') === 'app=istiod';
+  const all = isEmpty ? noObjects : (kinds[plural] ?? noObjects);
   const team = /team-(\d+)\/replicasets$/.exec(pathname)?.[1];
   const listed = team === undefined ? all : replicaSetsIn(Number(team), cluster);
   const kind = plural === 'configmaps' ? configMapNamed(cluster, selector) : listed;

@@ -56,17 +56,22 @@ async function readConfigMaps(cluster: ApiServer, namespace: string): Promise<re
   return (await listIfServed<JsonObject>(cluster, path).catch(noneIfForbidden)) ?? [];
 }
 
-/** The objects in the namespaces of control planes. A tenant can give its own objects the same labels. */
-export async function ofControlPlanes<T extends Named>(
-  cluster: ApiServer,
-  objects: readonly T[],
-): Promise<readonly T[]> {
-  const isUsual = ({ metadata }: Named): boolean => metadata.namespace === controlPlaneNamespace;
-  if (objects.every(isUsual)) return objects;
-  const configurations = await configurationsOf(cluster);
-  return objects.filter(
-    (each) => isUsual(each) || configurations.some((one) => belongsTo(one, each.metadata.namespace ?? '')),
-  );
+/** Lists the objects in the namespaces of control planes. A tenant can give its own objects the same labels, so those are not kept. */
+export async function listOfControlPlanes<T extends Named>(cluster: ApiServer, path: string): Promise<readonly T[]> {
+  const others = new Set<string>();
+  const listIn = async (namespaces: readonly string[]): Promise<readonly T[]> => {
+    const found = await listIfServed(cluster, path, undefined, (object) => {
+      const { namespace = '' } = (object as T).metadata;
+      if (namespaces.includes(namespace)) return [object as T];
+      others.add(namespace);
+      return [];
+    });
+    return found?.flat() ?? [];
+  };
+  const usual = await listIn([controlPlaneNamespace]);
+  const configurations = others.size === 0 ? [] : await configurationsOf(cluster);
+  const more = [...others].filter((namespace) => configurations.some((one) => belongsTo(one, namespace)));
+  return more.length === 0 ? usual : await listIn([controlPlaneNamespace, ...more]);
 }
 
 /** A webhook with a URL has no Service, but Istio's chart ends the name of its configuration with the namespace. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { injectorOf } from '../testing/mesh-objects.ts';
-import { nativeSettings, readSidecarKinds, settingsOfRevision } from './istiods.ts';
+import { nativeSettings, readIstiods, readSidecarKinds, settingsOfRevision } from './istiods.ts';
 
 const digest = `pilot@sha256:${'0'.repeat(64)}`;
 
@@ -45,4 +45,15 @@ test("Fairway's injector gives native sidecars also to a revision whose istiod d
   const send = ({ path }: { readonly path: string }) =>
     Promise.resolve({ status: 200, body: { items: path.includes('mutatingwebhook') ? injectors : [] } });
   assert.deepEqual(Object.fromEntries(await readSidecarKinds({ send })), { '1-25-2': false, '1-26-0': true });
+});
+
+test("a tenant's Deployment with the label of istiod is left out, but not one beside another injector", async () => {
+  const webhooks = [
+    { name: 'rev.namespace.sidecar-injector.istio.io', clientConfig: { service: { namespace: 'mesh' } } },
+  ];
+  const istiods = ['tenant', 'istio-system', 'mesh'].map((namespace) => ({ metadata: { name: 'istiod', namespace } }));
+  const items = (path: string) =>
+    path.includes('mutatingwebhook') ? [{ metadata: { name: 'a' }, webhooks }] : istiods;
+  const send = async ({ path }: { readonly path: string }) => ({ status: 200, body: { items: items(path) } });
+  assert.deepEqual(await readIstiods({ send }), istiods.slice(1));
 });

@@ -13,7 +13,7 @@ import {
 import { revisionKey, versionOfImage, versionOfRevision } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf } from './cluster-objects.ts';
-import { ofControlPlanes } from './control-planes.ts';
+import { listOfControlPlanes } from './control-planes.ts';
 import { list, type Named, noneIfForbidden } from './list-objects.ts';
 
 interface Node extends Named {
@@ -48,10 +48,7 @@ interface Variable {
 }
 
 export async function readIstiods(cluster: ApiServer): Promise<readonly Istiod[]> {
-  return await ofControlPlanes(
-    cluster,
-    await list<Istiod>(cluster, '/apis/apps/v1/deployments?labelSelector=app%3Distiod'),
-  );
+  return await listOfControlPlanes<Istiod>(cluster, '/apis/apps/v1/deployments?labelSelector=app%3Distiod');
 }
 
 /** The revisions of those that are not scaled to zero. */

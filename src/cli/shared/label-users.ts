@@ -16,11 +16,12 @@ import {
   revisionKey,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { ofControlPlanes } from './control-planes.ts';
-import { listIfServed, type Named, noneIfForbidden } from './list-objects.ts';
+import { listOfControlPlanes } from './control-planes.ts';
+import { listIfServed, metadataOnly, type Named, noneIfForbidden } from './list-objects.ts';
 
 const gatewayApi = '/apis/gateway.networking.k8s.io/v1';
 const gatewaysPath = `${gatewayApi}/gateways`;
+const labelled = (path: string, key: string): string => `${path}?labelSelector=${encodeURIComponent(key)}`;
 
 /**
  * Reads nothing if none of the namespaces has a label that could change.
@@ -31,26 +32,28 @@ export async function readLabelUsers(
   namespaces: AdoptionFacts['namespaces'],
   onError?: typeof noneIfForbidden,
 ) {
-  const isNeeded = namespaces.some(({ labels }) => overridingLabel(labels) !== undefined);
-  const read = async (path: string) =>
-    isNeeded ? ((await listIfServed<JsonObject & Named>(cluster, path).catch(onError)) ?? []) : [];
+  if (!namespaces.some(isOverriding)) return { selections: [], unlabelledGateways: [], manualGateways: [] };
+  const read = async <T>(list: Promise<readonly T[] | undefined>) => (await list.catch(onError)) ?? [];
   const [configMaps, policies, gateways, deployments] = await Promise.all([
-    read(`/api/v1/configmaps?labelSelector=${encodeURIComponent(revisionKey)}`),
-    read('/apis/networking.k8s.io/v1/networkpolicies'),
-    read(gatewaysPath),
-    read(`/apis/apps/v1/deployments?labelSelector=${encodeURIComponent(managedGatewayKey)}`),
+    read(listOfControlPlanes<JsonObject & Named>(cluster, labelled('/api/v1/configmaps', revisionKey))),
+    read(listIfServed(cluster, '/apis/networking.k8s.io/v1/networkpolicies', undefined, selectionsOf)),
+    read(listIfServed<JsonObject & Named>(cluster, gatewaysPath)),
+    read(listIfServed<Named>(cluster, labelled('/apis/apps/v1/deployments', managedGatewayKey), metadataOnly)),
   ]);
   return {
     selections: [
-      ...namespaceSelections('ConfigMap', await ofControlPlanes(cluster, configMaps)),
-      ...namespaceSelections('NetworkPolicy', policies),
+      ...namespaceSelections('ConfigMap', configMaps),
+      ...policies.flat(),
       ...namespaceSelections('Gateway', gateways),
-      ...(isNeeded ? await readPluginSelections(cluster) : []),
+      ...(await readPluginSelections(cluster)),
     ],
     unlabelledGateways: unlabelledAmong(gateways, deployments),
     manualGateways: gateways.flatMap((each) => manualGatewayOf(each) ?? []),
   };
 }
+
+const isOverriding = ({ labels }: AdoptionFacts['namespaces'][number]) => overridingLabel(labels) !== undefined;
+const selectionsOf = (policy: unknown) => namespaceSelections('NetworkPolicy', [asObject(policy)]);
 
 /** Skips the types that the account may not list. */
 async function readPluginSelections(cluster: ApiServer) {
