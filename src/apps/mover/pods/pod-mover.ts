@@ -18,10 +18,10 @@ import { movePod } from '../move-pod.ts';
 import { PodClient } from '../pod-client.ts';
 import { ProvenProxies } from '../proven-proxies.ts';
 import { withWayOut } from '../refusals.ts';
-import { replacePod } from '../replace-pod.ts';
 import { StartLimit } from '../start-limit.ts';
 import { chooseWay, isWebhookDown, refused, type WayContext } from './choose-way.ts';
 import { LargeObjects, NoRoomError } from './large-objects.ts';
+import { moveByReplacing } from './move-by-replacing.ts';
 import { failed, gone, resultOf, withRevision } from './result.ts';
 import { type Failure, hasSecondWay, SecondWay } from './second-way.ts';
 import { SharedGates } from './shared-gates.ts';
@@ -76,7 +76,7 @@ export class PodMover {
     const pod = await client.read();
     if (pod === undefined || isOver(pod)) return gone;
     const { annotations = {} } = pod.metadata;
-    if (annotations[replacedKey] !== undefined) return await this.#replace(move, undefined, options);
+    if (annotations[replacedKey] !== undefined) return await moveByReplacing(move, undefined, options);
     if (annotations[moverKey] === 'moving') return await this.#resume(client, pod, move, options);
     if (move.reason === 'interrupted' || (isOfCommand && !hasUnfinishedCall(pod)))
       return { kind: 'later', because: 'its move has ended' };
@@ -92,7 +92,7 @@ export class PodMover {
     const earlier = mayReplace ? this.secondWay.earlierFailure(move) : undefined;
     if (earlier !== undefined) return await this.#replaceAfter(earlier, pod, move, options);
     const choice = await chooseWay(options.context, pod, { ...move, ways, isUrgent: isUrgent(move) });
-    if (choice.kind === 'replace') return await this.#replace(move, move.to, options);
+    if (choice.kind === 'replace') return await moveByReplacing(move, move.to, options);
     if (choice.kind !== 'in-place') return choice;
     const defects = new Set<DefectKind>();
     const onDefect = (kind: DefectKind): void => void defects.add(kind);
@@ -107,7 +107,7 @@ export class PodMover {
     options.onDraining(false);
     const replace = (): Promise<MoveResult> => {
       options.signal.throwIfAborted();
-      return this.#replace(move, move.to, options);
+      return moveByReplacing(move, move.to, options);
     };
     return await this.secondWay.run(pod, move, failure, { context: options.context, replace });
   }
@@ -191,17 +191,5 @@ export class PodMover {
       if (error instanceof UsageError) return { kind: 'stopped', because: error.message };
       throw error;
     }
-  }
-
-  async #replace(move: Move, to: string | undefined, { signal, context }: Running): Promise<MoveResult> {
-    const { namespace, pod, isRecalled } = move;
-    // The record of an interrupted replacement says whether it is a rescue.
-    const old = { namespace, ...pod, to, isRecalled, isRescue: isUrgent(move) && move.reason !== 'interrupted' };
-    const sleep = (ms: number): Promise<void> => context.sleep(ms).then(() => signal.throwIfAborted());
-    const outcome = await replacePod({ ...context, sleep }, old);
-    if (isRecalled && outcome.kind === 'refused') return { kind: 'later', because: 'its replacement was undone' };
-    if (outcome.kind === 'failed') return failed('replace', outcome.because);
-    if (outcome.kind === 'refused') return { ...refused('replace', outcome), pauseMs: outcome.pauseMs };
-    return outcome.kind === 'done' ? { ...outcome, kind: 'moved', way: 'replace' } : gone;
   }
 }
