@@ -63,6 +63,7 @@ const ok = (body: string): string => `HTTP/1.1 200 OK\r\ncontent-length: ${body.
 for (const [what, answer, onLines, message] of [
   ['a long answer', ok('x\n'.repeat(2 ** 20)), undefined, /response is longer than 1048576 bytes/],
   ['a long line', ok('x'.repeat(2 ** 21)), () => {}, /line is longer than 1048576 characters/],
+  ['a switch of the protocol', 'HTTP/1.1 101 OK\r\nconnection: upgrade\r\nupgrade: x\r\n\r\n', undefined, /switched/],
 ] as const)
   test(`a request fails if the pod sends ${what}`, { timeout: 20_000 }, async (t) => {
     await assert.rejects(answering(t, answer)({ ...request, onLines }), message);

@@ -1,5 +1,6 @@
 // Sends HTTP requests to a pod's loopback interface through the API server, as `kubectl port-forward` does. Each request has its own
 // connection.
+
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { Duplex, PassThrough, type Readable, type Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -7,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { KubeConfig, PortForward } from '@kubernetes/client-node';
 import { TransientError } from '../../core/std/errors.ts';
 import type { PodHttp, PodRequest } from '../../ports/pod-http.ts';
+import { failOnUpgrade } from '../node/fail-on-upgrade.ts';
 import { countPassedBytes } from '../node/garbage.ts';
 import { readText } from './read-text.ts';
 import { takeTurns } from './take-turns.ts';
@@ -109,7 +111,7 @@ async function exchange(
 ): Promise<{ readonly status: number; readonly body: string }> {
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const headers = { host: `localhost:${port}`, connection: 'close' };
-  httpRequest({ method, path, headers, signal, createConnection: () => connection })
+  failOnUpgrade(httpRequest({ method, path, headers, signal, createConnection: () => connection }))
     .on('response', resolve)
     .on('error', reject)
     .end();

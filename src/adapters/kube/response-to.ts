@@ -1,5 +1,7 @@
 // Waits for the response to a request. A server or a load balancer can close a kept connection while a request is on its way.
+
 import type { ClientRequest, IncomingMessage } from 'node:http';
+import { failOnUpgrade } from '../node/fail-on-upgrade.ts';
 
 /**
  * Repeats a GET whose kept connection was closed before the response. Each failure removes one kept connection, which limits the attempts.
@@ -24,11 +26,13 @@ export async function responseTo(
 
 function firstResponse(sent: ClientRequest, signal: AbortSignal): Promise<IncomingMessage> {
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
-  sent.on('error', reject).on('response', (response) => {
-    // An abort between two reads emits an error without another listener. The next read reports it.
-    response.on('error', () => {});
-    resolve(response);
-  });
+  failOnUpgrade(sent)
+    .on('error', reject)
+    .on('response', (response) => {
+      // An abort between two reads emits an error without another listener. The next read reports it.
+      response.on('error', () => {});
+      resolve(response);
+    });
   // Destroyed without an error, because a socket without a listener would throw it.
   const stop = (): void => void sent.destroy();
   signal.addEventListener('abort', stop, { once: true });

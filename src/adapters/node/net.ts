@@ -18,6 +18,7 @@ import type {
   StreamResult,
 } from '../../ports/host.ts';
 import { addresses } from './addresses.ts';
+import { failOnUpgrade } from './fail-on-upgrade.ts';
 import { failure } from './failure.ts';
 import { forwardProxyOf, openTunnel, throughProxy } from './forward-proxy.ts';
 import { grpcHealth } from './grpc-health.ts';
@@ -84,11 +85,7 @@ function openPlain(request: HttpRequest): Promise<StreamResult> {
     clearTimeout(timer);
     resolve(failure(error));
   });
-  outgoing.on('upgrade', (_response, socket) => {
-    socket.destroy();
-    outgoing.emit('error', new Error('the server switched to another protocol'));
-  });
-  outgoing.end(request.body);
+  failOnUpgrade(outgoing).end(request.body);
   return promise;
 }
 

@@ -13,6 +13,7 @@ import type { Duplex } from 'node:stream';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
 import { canonicalHeaders } from '../../core/std/canonical-headers.ts';
 import type { HttpRequest, StreamResult } from '../../ports/host.ts';
+import { failOnUpgrade } from './fail-on-upgrade.ts';
 import { failure } from './failure.ts';
 import { goTrust } from './go-trust.ts';
 import { machineRoots } from './machine-roots.ts';
@@ -111,7 +112,7 @@ function sendHttp1(
     pending.resolve({ kind: 'answer', status: response.statusCode ?? 0, headers: response.headers, body: response });
     response.once('close', pending.over);
   });
-  outgoing.on('error', pending.failed);
+  failOnUpgrade(outgoing).on('error', pending.failed);
   outgoing.end(body);
 }
 

@@ -6,6 +6,7 @@ import { type IncomingMessage, request as requestHttp } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { canonicalHeaders } from '../../core/std/canonical-headers.ts';
 import { lenientParser } from '../../core/std/lenient-parser.ts';
+import { failOnUpgrade } from '../node/fail-on-upgrade.ts';
 import { dialError } from './dial.ts';
 import type { Address, ProbeResult } from './probe-result.ts';
 
@@ -66,7 +67,7 @@ function get(url: URL, action: HttpGet, signal: AbortSignal): Promise<Response> 
     { headers: canonicalHeaders(headers), signal, agent: false, rejectUnauthorized: false, ...lenientParser },
     (response) => readResponse(response, resolve, reject),
   );
-  sent.on('error', reject);
+  failOnUpgrade(sent).on('error', reject);
   sent.end();
   return promise;
 }

@@ -11,6 +11,8 @@ export interface Election {
 
 const renewMs = 2000;
 const checkMs = 100;
+/** Longer than any request may take. */
+const endMs = 120_000;
 
 /** Calls `lead` each time that this replica becomes the leader. Resolves after `stop` has aborted. `sleep` must end early then. */
 export async function whileLeader(
@@ -27,9 +29,19 @@ export async function whileLeader(
     // This is apart from the renewal, because a request to the API server can hang.
     while (isLeader() && !stop.aborted) await sleep(checkMs);
     leadership.abort();
-    await work;
+    await waitForEnd(work, election, stop);
   }
   await renewing;
+}
+
+/** Work that hangs must not keep this replica from leading again. It can change nothing, because its requests are `fenced`. */
+async function waitForEnd(work: Promise<unknown>, { sleep, log }: Election, stop: AbortSignal): Promise<void> {
+  const ended = work.then(() => true);
+  for (let waitedMs = 0; !stop.aborted; waitedMs += checkMs) {
+    if (await Promise.race([ended, sleep(checkMs).then(() => false)])) return;
+    if (waitedMs >= endMs) return log.error({}, 'the work of the last leadership has not ended');
+  }
+  await work;
 }
 
 async function renewLease({ renew, isLeader, sleep, log }: Election, stop: AbortSignal): Promise<void> {

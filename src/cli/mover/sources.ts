@@ -3,6 +3,7 @@ import { get, type IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readText } from '../../adapters/kube/read-text.ts';
+import { failOnUpgrade } from '../../adapters/node/fail-on-upgrade.ts';
 import { readMetrics } from '../../apps/mover/pod-metrics.ts';
 import type { Caches } from '../../apps/mover/pods/caches.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
@@ -114,7 +115,9 @@ async function readReport(host: string): Promise<HostReport | undefined> {
   if (isIP(host) === 0) return undefined;
   const request = { host, port: reportPort, path: '/status', agent: false, signal: AbortSignal.timeout(3000) };
   try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => get(request, resolve).on('error', reject));
+    const response = await new Promise<IncomingMessage>((resolve, reject) =>
+      failOnUpgrade(get(request, resolve)).on('error', reject),
+    );
     return parseReport(await readText(response, 65_536));
   } catch {
     return undefined;

@@ -3,6 +3,7 @@
 import { type IncomingMessage, request as plainRequest } from 'node:http';
 import { Agent, request as secureRequest } from 'node:https';
 import { readText } from '../../adapters/kube/read-text.ts';
+import { failOnUpgrade } from '../../adapters/node/fail-on-upgrade.ts';
 import { trustMachineRoots } from '../../adapters/node/machine-roots.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { requireSafe } from './config-place.ts';
@@ -44,7 +45,7 @@ async function get(url: URL, agent: Agent, signal: AbortSignal): Promise<Incomin
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const options = { signal, headers: { 'user-agent': 'fairway' } };
   const sent = url.protocol === 'http:' ? plainRequest(url, options) : secureRequest(url, { ...options, agent });
-  sent.on('response', resolve).on('error', reject).end();
+  failOnUpgrade(sent).on('response', resolve).on('error', reject).end();
   return await promise;
 }
 

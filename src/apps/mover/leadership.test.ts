@@ -1,0 +1,19 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Log } from '../../ports/log.ts';
+import { whileLeader } from './leadership.ts';
+
+test('a replica leads again although the work of its last leadership hangs', async () => {
+  const stop = new AbortController();
+  const [answers, errors] = [[true, false], [] as string[]];
+  const log = { info: () => {}, error: (_: object, message: string) => void errors.push(message) } as unknown as Log;
+  const election = { renew: () => new Promise<boolean>(onStop), isLeader: () => answers.shift() ?? true, log };
+  function onStop(resolve: (isLeader: boolean) => void): void {
+    stop.signal.addEventListener('abort', () => resolve(false));
+  }
+  let calls = 0;
+  const lead = async (): Promise<void> => (++calls === 1 ? await new Promise(() => {}) : stop.abort());
+  await whileLeader({ ...election, sleep: () => nextTurn() }, stop.signal, lead);
+  assert.deepEqual([calls, errors], [2, ['the work of the last leadership has not ended']]);
+});
