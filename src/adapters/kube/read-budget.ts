@@ -1,22 +1,18 @@
 // Limits the memory of all answers that are being read. A tenant decides how long the lists of its namespace are, and a program
 // can read hundreds of them at the same time.
-import { ParseTurns } from './parse-turns.ts';
 import { TurnQueue } from './turn-queue.ts';
 
 /** Above this sum, long answers are read one after the other. */
 const sharedBytes = 32 * 2 ** 20;
-/** An answer of this length never waits for memory. */
+/** An answer of this length never waits. */
 const shortBytes = 128 * 2 ** 10;
-/** An answer of this length, such as a Lease, is parsed at once. */
-const quickBytes = 32 * 2 ** 10;
 
 export class ReadBudget {
   #bytes = 0;
   #isTurnTaken = false;
-  readonly #parsing = new ParseTurns();
   readonly #waiting = new TurnQueue<{ readonly resume: () => void; readonly signal: AbortSignal }>();
 
-  /** Passes the chunks on, and counts them until the answer may be parsed. Namespaces take turns, so that one cannot delay the others for long. */
+  /** Passes the chunks on, and counts them until the last one. Namespaces take turns, so that one cannot delay the others for long. */
   async *limit(chunks: AsyncIterable<Buffer>, namespace: string, signal: AbortSignal): AsyncIterable<Buffer> {
     let [bytes, hasTurn] = [0, false];
     try {
@@ -28,7 +24,6 @@ export class ReadBudget {
         await this.#takeTurn(namespace, signal);
         hasTurn = true;
       }
-      if (bytes > quickBytes) await this.#parsing.take(namespace);
     } finally {
       this.#bytes -= bytes;
       if (hasTurn) this.#passTurn();
