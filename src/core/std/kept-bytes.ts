@@ -3,10 +3,17 @@
 /** For a short key and its place in an object. */
 const fieldBytes = 64;
 
+/** It is not recursive, because API servers accept 10,000 levels, also in the `managedFields` of a pod. */
 export function keptBytes(value: unknown): number {
-  if (typeof value === 'string') return value.length;
-  if (typeof value !== 'object' || value === null) return 0;
   let bytes = 0;
-  for (const [key, inner] of Object.entries(value)) bytes += fieldBytes + key.length + keptBytes(inner);
+  for (const pending = [value]; pending.length > 0; ) {
+    const next = pending.pop();
+    if (typeof next === 'string') bytes += next.length;
+    if (typeof next !== 'object' || next === null) continue;
+    for (const [key, inner] of Object.entries(next)) {
+      bytes += fieldBytes + key.length;
+      pending.push(inner);
+    }
+  }
   return bytes;
 }

@@ -99,6 +99,8 @@ function withoutNulls(labels: JsonObject): Labels {
   return textMap(objectOf(Object.entries(labels).filter(([, value]) => value !== null)));
 }
 
+const negations: ReadonlySet<string> = new Set(['not starts', 'not ends', 'not contains']);
+
 function holds({ key, operator, values = [] }: Expression, labels: Labels): boolean {
   const value = Object.hasOwn(labels, key) ? labels[key] : undefined;
   switch (operator) {
@@ -118,6 +120,6 @@ function holds({ key, operator, values = [] }: Expression, labels: Labels): bool
     case 'contains':
       return values.some((each) => value?.includes(each));
     default:
-      return operator.startsWith('not ') && !holds({ key, operator: operator.slice('not '.length), values }, labels);
+      return negations.has(operator) && !holds({ key, operator: operator.slice('not '.length), values }, labels);
   }
 }

@@ -16,13 +16,16 @@ interface Server {
   /** The uid of the Mesh in each pass. */
   readonly uids: readonly string[];
   readonly rejectsProgress?: boolean;
+  /** Thrown when a pod is read. */
+  readonly bug?: Error;
 }
 
 /** Leads a cluster whose Mesh has a failed move. Returns the log, and the operations of the patches that were accepted. */
-async function lead({ uids, rejectsProgress = false }: Server) {
+async function lead({ uids, rejectsProgress = false, bug }: Server) {
   const [lines, written, leadership] = [[] as string[], [] as { path: string }[], new AbortController()];
   let passes = 0;
   const send = async ({ method, path, body }: ClusterRequest) => {
+    if (bug !== undefined && path.includes('/pods/')) throw bug;
     if (!path.includes('/meshes')) return { status: 404, body: {} };
     if (method === 'GET') {
       const metadata = { uid: uids[passes++], generation: 7 };
@@ -34,20 +37,31 @@ async function lead({ uids, rejectsProgress = false }: Server) {
     written.push(...operations);
     return { status: 200, body: {} };
   };
+  await leadPods(
+    contextOf(send, lines, () => passes * 2000),
+    leadership.signal,
+  );
+  return { lines, written };
+}
+
+function contextOf(
+  send: (request: ClusterRequest) => Promise<unknown>,
+  lines: string[],
+  nowMs: () => number,
+): LeadContext {
   const write = (_: object, line: string) => lines.push(line);
   const context = {
     cluster: { send },
-    log: { info: write, warn: write, error: write },
+    log: { debug: write, info: write, warn: write, error: write },
     metrics: createMoverMetrics(),
-    nowMs: () => passes * 2000,
+    nowMs,
     sleep: () => nextTurn(),
     readRules: () => ({ fleet: { ...defaultFleet, mover: { ...defaultMover, pace: 0 } } }),
     readPending: async () => pending,
     readProgress: async () => progress,
     cleanUp: async () => {},
   };
-  await leadPods(context as unknown as LeadContext, leadership.signal);
-  return { lines, written };
+  return context as unknown as LeadContext;
 }
 
 test('a failed workload is tried again only after the Mesh was deleted', async () => {
@@ -62,4 +76,9 @@ test("if the API server rejects the progress, the mover's state is written with 
     { path: '/status/mover', value: { stops } },
     { path: '/status/observedGeneration', value: 7 },
   ]);
+});
+
+test('an unexpected error that lasts is written to the status', async () => {
+  const { written } = await lead({ uids: ['a', ...Array(300).fill('b')], bug: new RangeError('too deep') });
+  assert.match(JSON.stringify(written), /RangeError: too deep/);
 });

@@ -45,7 +45,7 @@ export interface LeadContext extends PodMoverContext, Omit<ReportContext, 'clust
 /** Resolves after `leadership` has aborted. The requests of `context` must be `fenced`, because the next leader continues the moves. */
 export async function leadPods(context: LeadContext, leadership: AbortSignal): Promise<void> {
   const own = { ...context, sleep: fenced(context.sleep, leadership) };
-  const leader = new Leader(own);
+  const leader = new Leader(own, leadership);
   const repeat = async (work: () => Promise<void>, everyMs: number, failure: string): Promise<void> => {
     for (let dueMs = 0; !leadership.aborted; await context.sleep(passMs)) {
       if (context.nowMs() < dueMs) continue;
@@ -71,6 +71,7 @@ const heartbeatMs = 30_000;
 
 class Leader {
   readonly #context: LeadContext;
+  readonly #leadership: AbortSignal;
   readonly #mover: PodMover;
   readonly #running = new WeakMap<Move, AbortController>();
   /** Undefined before the first pass. */
@@ -78,8 +79,9 @@ class Leader {
   #measured: { readonly progress: Progress; readonly againMs: number } | undefined;
   #published = { text: '', atMs: 0 };
 
-  constructor(context: LeadContext) {
+  constructor(context: LeadContext, leadership: AbortSignal) {
     this.#context = context;
+    this.#leadership = leadership;
     this.#mover = new PodMover(context);
   }
 
@@ -119,11 +121,13 @@ class Leader {
     await reportMove(this.#context, move, result);
   }
 
-  /** Only a failed request can count as a refusal. Other errors mean that a hold has stopped the move, that the leadership has ended, or a bug. */
+  /** An error that lasts becomes a refusal, so that the status shows it. This includes bugs. */
   #resultOf(error: unknown, move: Move, [way = 'in-place']: readonly Way[]): MoveResult {
-    if (!(error instanceof TransientError) || this.#state === undefined)
-      return { kind: 'later', because: String(error) };
-    return resultOfError(this.#state.schedule, move, { way, because: error.message }, this.#context.nowMs());
+    const isOfRequest = error instanceof TransientError;
+    const isStopped = this.#leadership.aborted || this.#running.get(move)?.signal.aborted;
+    const because = isOfRequest ? error.message : String(error);
+    if ((isStopped && !isOfRequest) || this.#state === undefined) return { kind: 'later', because };
+    return resultOfError(this.#state.schedule, move, { way, because }, this.#context.nowMs());
   }
 
   /** It lists all workloads, so it takes at most a twentieth of the time. */
