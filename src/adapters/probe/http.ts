@@ -1,5 +1,5 @@
 // httpGet for probes and hooks. A probe succeeds with the status codes 200–399. It follows up to ten redirects to the
-// same host name; a redirect to another host is a success with a warning. A hook succeeds with any response.
+// same host name; a redirect to another host is a success with a warning. A hook succeeds with any response but 101.
 // Certificates are not verified.
 
 import { type IncomingMessage, request as requestHttp } from 'node:http';

@@ -11,7 +11,6 @@ export interface Election {
 
 const renewMs = 2000;
 const checkMs = 100;
-/** Longer than any request may take. */
 const endMs = 120_000;
 
 /** Calls `lead` each time that this replica becomes the leader. Resolves after `stop` has aborted. `sleep` must end early then. */
@@ -34,7 +33,7 @@ export async function whileLeader(
   await renewing;
 }
 
-/** Work that hangs must not keep this replica from leading again. It can change nothing, because its requests are `fenced`. */
+/** Work that hangs must not keep this replica from leading again. It can change nothing, because each write checks `leadership` first. */
 async function waitForEnd(work: Promise<unknown>, { sleep, log }: Election, stop: AbortSignal): Promise<void> {
   const ended = work.then(() => true);
   for (let waitedMs = 0; !stop.aborted; waitedMs += checkMs) {

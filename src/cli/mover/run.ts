@@ -131,6 +131,7 @@ async function lead(server: Server, { namespace, interval: intervalMs }: MoverFl
     const leader = { ...server, sleep, cluster: { ...cluster, send } };
     const { machineState, onFound } = machineRecorder();
     metrics.setLeader(true);
+    signal.addEventListener('abort', () => metrics.setLeader(false));
     await Promise.all([
       leadPods(
         { ...leader, ...podSources(leader), podHttp, instance: hostname(), machineState: cloud && machineState },
@@ -138,7 +139,8 @@ async function lead(server: Server, { namespace, interval: intervalMs }: MoverFl
       ),
       cloud && leadMachines({ ...leader, ...machineSources(server, cloud), intervalMs, onFound }, signal),
     ]);
-    metrics.setLeader(false);
+    // A pass that has ended late has set its gauges again.
+    if (!elector.isLeader()) metrics.setLeader(false);
   });
   await elector.release();
 }

@@ -69,7 +69,7 @@ export async function listOfControlPlanes<T extends Named>(cluster: ApiServer, p
     return found?.flat() ?? [];
   };
   const usual = await listIn([controlPlaneNamespace]);
-  const configurations = others.size === 0 ? [] : await configurationsOf(cluster);
+  const configurations = others.size === 0 ? [] : await configurationsOf(cluster).catch(noneIfForbidden);
   const more = [...others].filter((namespace) => configurations.some((one) => belongsTo(one, namespace)));
   return more.length === 0 ? usual : await listIn([controlPlaneNamespace, ...more]);
 }

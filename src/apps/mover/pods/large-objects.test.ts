@@ -16,7 +16,7 @@ type Reader = readonly [namespace: string, ...sizes: number[]];
 async function finished(readers: readonly Reader[], large = new LargeObjects(), request = {}): Promise<object> {
   const counts: Record<string, number> = {};
   const moves = readers.map(([namespace, ...sizes]) =>
-    large.use(cluster, namespace, async ({ send }) => {
+    large.use(cluster, { namespace, isUrgent: !namespace.startsWith('upgrade') }, async ({ send }) => {
       for (const size of sizes) await send({ method: 'GET', path: String(size), ...request }).then(() => nextTurn());
       counts[namespace] = (counts[namespace] ?? 0) + 1;
     }),
@@ -34,6 +34,11 @@ const rows: readonly (readonly [string, readonly Reader[], object])[] = [
   ['one namespace leaves room for others', [...many(25, ['a', 3500]), ['shop', 3500]], { a: 1, shop: 1 }],
   ['a small pod with a large owner counts', many(25, ['a', 50, 2000]), { a: 2 }],
   ['a pod may grow by its bridge when the room is used up', many(25, ['a', 500, 600]), { a: 10 }],
+  [
+    'upgrades leave room for a hold',
+    [...['upgrade-a', 'upgrade-b', 'upgrade-c'].map((name): Reader => [name, 4000]), ['held', 4000]],
+    { 'upgrade-a': 1, 'upgrade-b': 1, held: 1 },
+  ],
   ['a single move has no limit', [['a', 20_000]], { a: 1 }],
 ];
 

@@ -11,11 +11,17 @@ const namespaceBytes = 5 * 2 ** 20;
 const totalBytes = 12 * 2 ** 20;
 /** A pod grows during its move, which must not stop that move. */
 const growth = 1.5;
+/** The rest is kept for holds, rollbacks and repairs. */
+const partOfUpgrades = 0.7;
 
 export class NoRoomError extends TransientError {}
 
-interface Share {
+interface User {
   readonly namespace: string;
+  readonly isUrgent: boolean;
+}
+
+interface Share extends User {
   bytes: number;
 }
 
@@ -23,8 +29,8 @@ export class LargeObjects {
   readonly #shares = new Set<Share>();
 
   /** Runs one move. Its reads throw a NoRoomError if the object is large and other moves keep too many large ones. */
-  async use<T>(cluster: Cluster, namespace: string, move: (limited: Cluster) => Promise<T>): Promise<T> {
-    const share = { namespace, bytes: 0 };
+  async use<T>(cluster: Cluster, user: User, move: (limited: Cluster) => Promise<T>): Promise<T> {
+    const share = { ...user, bytes: 0 };
     const send: Cluster['send'] = async (request) => {
       const response = await cluster.send(request);
       if (isKept(request, response.body)) this.#grow(share, keptBytes(response.body));
@@ -42,7 +48,7 @@ export class LargeObjects {
     if (bytes <= share.bytes) return;
     const others = [...this.#shares].filter((each) => each !== share && each.bytes > largeBytes);
     const near = others.filter(({ namespace }) => namespace === share.namespace);
-    const factor = bytes <= growth * share.bytes ? growth : 1;
+    const factor = bytes <= growth * share.bytes ? growth : share.isUrgent ? 1 : partOfUpgrades;
     const exceeds = (shares: readonly Share[], limit: number): boolean =>
       shares.length > 0 && shares.reduce((sum, each) => sum + each.bytes, bytes) > factor * limit;
     if (bytes > largeBytes && (exceeds(near, namespaceBytes) || exceeds(others, totalBytes)))

@@ -127,6 +127,7 @@ class Leader {
     const isStopped = this.#leadership.aborted || this.#running.get(move)?.signal.aborted;
     const because = isOfRequest ? error.message : String(error);
     if ((isStopped && !isOfRequest) || this.#state === undefined) return { kind: 'later', because };
+    if (!isOfRequest) this.#context.log.error({ ...logFields(move), err: error }, 'unexpected error in a move');
     return resultOfError(this.#state.schedule, move, { way, because }, this.#context.nowMs());
   }
 

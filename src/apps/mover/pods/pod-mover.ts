@@ -56,11 +56,13 @@ export class PodMover {
 
   /** @throws if the cluster does not answer or the signal aborts; another call continues */
   async move(move: Move, options: MoveOptions): Promise<MoveResult> {
-    const result = this.#large.use(this.#context.cluster, move.namespace, (cluster) =>
+    const user = { namespace: move.namespace, isUrgent: isUrgent(move) };
+    const result = this.#large.use(this.#context.cluster, user, (cluster) =>
       this.#move(move, { ...options, context: { ...this.#context, cluster } }),
     );
     return await result.catch((error: unknown): MoveResult => {
-      if (error instanceof NoRoomError) return { kind: 'later', because: error.message };
+      if (error instanceof NoRoomError)
+        return { kind: 'later', because: error.message, ...(user.isUrgent && { isSoon: true }) };
       if (!(error instanceof UsageError)) throw error;
       const [way = 'in-place'] = options.ways;
       // The status would not show this refusal for a pod that is in the middle of its move.

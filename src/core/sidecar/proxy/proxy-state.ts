@@ -90,7 +90,7 @@ export type ProxyInput =
   | { readonly kind: 'exited'; readonly status: ExitStatus }
   /** The answer to the effect `count`. */
   | { readonly kind: 'counted'; readonly reading: Reading }
-  /** The answer to the effect `dial`: ports that did not refuse the connection, and open outbound connections. */
+  /** The answer to the effect `dial`: ports that did not refuse the connection, and the result of `countOutbound`. */
   | { readonly kind: 'dialled'; readonly open: readonly number[]; readonly outbound: number }
   /** The answer to the effect `watch-app`: the application's last process has ended. */
   | { readonly kind: 'app-exited' }

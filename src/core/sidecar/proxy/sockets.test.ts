@@ -36,6 +36,7 @@ for (const [what, socket, expected] of [
   ["the agent's request to Envoy", `0100007F:C350 0100007F:3A98 ${justEnded}`, 0],
   ["the agent's request to the application", `${pod}:C350 ${pod}:1F90 ${justEnded}`, 0],
   ['an inbound request to the application', `0600007F:C350 ${pod}:1F90 ${justEnded}`, 0],
+  ['an inbound request to a high port, such as 50051', `${pod}:C383 0600007F:C350 ${justEnded}`, 0],
   ['an inbound request with IPv6', `00000000000000000000000006000000:C350 ${pod6}:1F90 ${justEnded}`, 0],
 ] as const)
   test(`outbound connections: ${what}`, () =>

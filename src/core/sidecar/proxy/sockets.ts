@@ -59,10 +59,13 @@ function hasJustEnded({ state, timer }: Socket): boolean {
   return state === timeWait && Number.parseInt(timer.split(':')[1] ?? '', 16) > 5900;
 }
 
-/** The application's side of a redirected connection has the original destination. Probes and the agent's requests do not count. */
+/**
+ * The application's side of a redirected connection has the original destination. Connections inside the pod do not count.
+ * Those of other clients, such as Envoy, look the same and do count.
+ */
 function isClientOfOtherHost({ local, remote, port = 0 }: Socket): boolean {
-  const [from = '', to] = [local, remote].map((each) => each.split(':')[0]);
-  return port >= firstClientPort && from !== to && !loopback.test(from);
+  const [from = '', to = ''] = [local, remote].map((each) => each.split(':')[0]);
+  return port >= firstClientPort && from !== to && !loopback.test(from) && !loopback.test(to);
 }
 
 /** Whether `readSendQueues` can change a reading. If another proxy serves the same ports, the kernel keeps sending after this one has ended. */
