@@ -446,14 +446,20 @@ test('it is known before the move that the kubelet would delay the restart of th
   assert.equal(await warningsAt(600_000), '');
 });
 
+const limitedSpec = {
+  ...old.spec,
+  resources: { limits: { memory: '512Mi' } },
+  containers: [{ name: 'app', resources: { limits: { memory: '100Mi' } } }],
+};
+
 for (const [what, status, heapMib, expected, wasmMachines = 0] of [
   ['a small proxy with Wasm modules', 200, 100, /"refused".*Wasm modules/, 3],
-  ['a large proxy', 200, 250, /"refused".*limit of 512 MiB; with a second proxy it needs 776 MiB/],
+  ['a large proxy', 200, 250, /"refused".*limit of 512 MiB; with a second proxy it may need 876 MiB/],
   ['a small proxy', 200, 100, /"moves"/],
   ['a proxy that does not answer', 503, 250, /"moves"/],
 ] as const)
   test(`without the cluster's metrics, Envoy's memory decides: ${what}`, async () => {
-    const pod = { ...old, spec: { ...old.spec, resources: { limits: { memory: '512Mi' } } } };
+    const pod = { ...old, spec: limitedSpec };
     const podHttp: PodHttp = ({ port, path }) => {
       if (path.includes('v8'))
         return Promise.resolve({ status, body: `wasm.envoy.wasm.runtime.v8.active: ${wasmMachines}\n` });
@@ -469,8 +475,7 @@ for (const [isUrgent, expected] of [
 ] as const)
   test(`a ready proxy does not answer requests for its memory${isUrgent ? ' in a rollback' : ''}`, async () => {
     const statuses = [{ name: 'istio-proxy', ready: true }];
-    const spec = { ...old.spec, resources: { limits: { memory: '512Mi' } } };
-    const pod = { ...old, spec, status: { ...old.status, initContainerStatuses: statuses } };
+    const pod = { ...old, spec: limitedSpec, status: { ...old.status, initContainerStatuses: statuses } };
     const podHttp = () => Promise.reject(new TransientError('connection reset'));
     assert.match(JSON.stringify(await prepare(pod, 'b-2', { isBack: false, isUrgent, podHttp })), expected);
   });

@@ -52,6 +52,7 @@ export interface Workload extends Named {
     readonly workloadRef?: unknown;
     readonly paused?: boolean;
     readonly podManagementPolicy?: string;
+    readonly ordinals?: { readonly start?: number };
     readonly updateStrategy?: { readonly type?: string; readonly rollingUpdate?: { readonly partition?: number } };
     readonly selector?: { readonly matchLabels?: Readonly<Record<string, string>> };
     readonly template?: {
@@ -127,7 +128,7 @@ const longestImage = 1000;
 
 function leanSpec(spec: JsonObject, template: JsonObject): object {
   return {
-    ...smallFields(spec, ['replicas', 'parallelism', 'paused', 'podManagementPolicy', 'updateStrategy']),
+    ...smallFields(spec, ['replicas', 'parallelism', 'paused', 'podManagementPolicy', 'updateStrategy', 'ordinals']),
     ...leanSelector(spec),
     workloadRef: spec['workloadRef'] === undefined ? undefined : true,
     template: leanTemplate(template),

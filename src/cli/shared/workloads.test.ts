@@ -3,17 +3,23 @@ import { test } from 'node:test';
 import { listServer } from './testing/list-server.ts';
 import { readStuck } from './workloads.ts';
 
-for (const [owner, findings] of [
-  ['web', 1],
-  ['zoo', 0],
+for (const [owner, start, findings] of [
+  ['web', 0, 1],
+  ['web', 3, 1],
+  ['zoo', 0, 0],
 ] as const)
-  test(`an unready pod of the StatefulSet ${owner} ${findings === 0 ? 'does not stop' : 'stops'} the update of web`, async () => {
+  test(`the unready pod ${owner}-${start} ${findings === 0 ? 'does not stop' : 'stops'} the update of web`, async () => {
     const ownerReferences = [{ kind: 'StatefulSet', name: owner, controller: true }];
     const pods = [
-      { metadata: { name: `${owner}-0`, labels: { 'controller-revision-hash': 'wrong' }, ownerReferences } },
+      { metadata: { name: `${owner}-${start}`, labels: { 'controller-revision-hash': 'wrong' }, ownerReferences } },
     ];
     const status = { currentRevision: 'old', updateRevision: 'new' };
-    const web = { kind: 'StatefulSet', metadata: { namespace: 'shop', name: 'web' }, spec: {}, status };
+    const web = {
+      kind: 'StatefulSet',
+      metadata: { namespace: 'shop', name: 'web' },
+      spec: { ordinals: { start } },
+      status,
+    };
     assert.equal(
       (await readStuck(listServer({ pods }), [web] as unknown as Parameters<typeof readStuck>[1])).length,
       findings,

@@ -215,7 +215,7 @@ function setFacts({ metadata, spec = {}, status = {} }: Workload, pods: readonly
     updateRevision: status.updateRevision ?? '',
     pods: pods.map((pod) => ({
       name: pod.metadata.name,
-      ordinal: Number(pod.metadata.name.slice(metadata.name.length + 1)),
+      ordinal: Number(pod.metadata.name.slice(metadata.name.length + 1)) - (spec.ordinals?.start ?? 0),
       revision: pod.metadata.labels?.['controller-revision-hash'] ?? '',
       isReady: pod.status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') === true,
       isTerminating: pod.metadata.deletionTimestamp !== undefined,

@@ -9,6 +9,7 @@ import type { Problem } from '../../std/errors.ts';
 
 export interface SetPod {
   readonly name: string;
+  /** Counted from `spec.ordinals.start`, as the partition is. */
   readonly ordinal: number;
   readonly revision: string;
   readonly isReady: boolean;

@@ -432,15 +432,6 @@ test('a bridge that the kernel has killed is reported as a lack of memory', () =
   assert.match(endOfBridge({ ...old, status: { ephemeralContainerStatuses } }, 'b') ?? '', /ran out of memory/);
 });
 
-test('a memory limit of the whole pod needs room for two proxies and the application', () => {
-  const spec = (memory: string) => ({ ...old.spec, resources: { limits: { memory } } });
-  assert.match(
-    bridgeRefusal(injectedPod('1-25-2', { spec: spec('256Mi') }), destination)?.because ?? '',
-    /limit of 256 MiB/,
-  );
-  assert.equal(bridgeRefusal(injectedPod('1-25-2', { spec: spec('1Gi') }), destination), undefined);
-});
-
 test('a proxy does not restart if that would restart the application, stop its DNS, or run into the back-off', () => {
   const strict = injectedPod('1-25-2', {
     spec: { ...old.spec, containers: [{ name: 'app', livenessProbe: { failureThreshold: 1 } }] },

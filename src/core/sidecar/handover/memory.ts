@@ -50,16 +50,16 @@ export function memoryRefusal(pod: Pod, use: MemoryUse = { proxyMib: bridgeMib }
   const limit = podLimitOf(pod);
   if (limit === undefined) return undefined;
   if ('containers' in use) return useRefusal(limit, use);
-  if (use.runsWasm === true) return unknownSize;
+  if (use.runsWasm === true)
+    return unknownUse('it has a memory limit, and without metrics the memory of its Wasm modules is unknown');
   return pod.spec.resources?.limits?.['memory'] === undefined
     ? limitRefusal(pod, use)
     : podLimitRefusal(pod, limit, use);
 }
 
-const unknownSize: Refusal = {
-  because: 'it has a memory limit, and without metrics the memory of its Wasm modules is unknown',
-  hint: 'check that `kubectl top pod` shows it, or restart the pod',
-};
+function unknownUse(because: string): Refusal {
+  return { because, hint: 'check that `kubectl top pod` shows it, or restart the pod' };
+}
 
 /** Both proxies have the same configuration, but the bridge loads all of it at once. That needed 15 % more in a test. */
 function bridgeSize(ownMib: number): number {
@@ -87,26 +87,35 @@ function limitRefusal(pod: Pod, { proxyMib }: ProxySize): Refusal | undefined {
   };
 }
 
-/** A limit of the whole pod. The application needs at least what it requests. */
-function podLimitRefusal({ spec }: Pod, limit: number, { proxyMib }: ProxySize): Refusal | undefined {
-  const applications = spec.containers.filter(({ name }) => name !== proxyName);
-  const requested = applications.map(({ resources }) => mibOf(resources?.requests?.['memory']) ?? 0);
-  const needed = requested.reduce((sum, each) => sum + each, 2 * proxyMib);
+/** A limit of the whole pod. A container without a limit of its own may use all of it. */
+function podLimitRefusal(pod: Pod, limit: number, { proxyMib }: ProxySize): Refusal | undefined {
+  const others = sumOfLimits(runningContainers(pod).filter(({ name }) => name !== proxyName));
+  if (others === undefined)
+    return unknownUse(
+      `the pod has a memory limit of ${limit} MiB, and without metrics the memory of its application is unknown`,
+    );
+  const needed = others + 2 * proxyMib;
   if (limit >= needed) return undefined;
   return {
-    because: `the pod has a memory limit of ${limit} MiB; with a second proxy it needs ${needed} MiB`,
-    hint: 'raise the limit, or restart the pod',
+    because: `the pod has a memory limit of ${limit} MiB; with a second proxy it may need ${needed} MiB`,
+    hint: 'raise the limit, install a metrics server, or restart the pod',
   };
 }
 
 const hint = 'set the annotation sidecar.istio.io/proxyMemoryLimit to a higher value, or restart the pod';
 
 /** Without a limit of its own, the pod is limited only if all containers that keep running have limits. */
-function podLimitOf({ spec }: Pod): number | undefined {
-  const own = mibOf(spec.resources?.limits?.['memory']);
-  if (own !== undefined) return own;
-  const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
-  const limits = [...spec.containers, ...sidecars].map(memoryLimitOf);
+function podLimitOf(pod: Pod): number | undefined {
+  return mibOf(pod.spec.resources?.limits?.['memory']) ?? sumOfLimits(runningContainers(pod));
+}
+
+function runningContainers({ spec }: Pod): readonly Container[] {
+  return [...spec.containers, ...(spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always')];
+}
+
+/** Undefined if a container has no limit. */
+function sumOfLimits(containers: readonly Container[]): number | undefined {
+  const limits = containers.map(memoryLimitOf);
   return limits.reduce((sum, each) => (sum === undefined || each === undefined ? undefined : sum + each), 0);
 }
 
