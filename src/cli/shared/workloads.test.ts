@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import { listServer } from './testing/list-server.ts';
 import { readStuck } from './workloads.ts';
 
@@ -25,3 +25,11 @@ for (const [owner, start, findings] of [
       findings,
     );
   });
+
+test('the pods of a namespace are listed once for all of its StatefulSets', async () => {
+  const status = { currentRevision: 'old', updateRevision: 'new' };
+  const sets = ['a', 'b', 'c'].map((name) => ({ kind: 'StatefulSet', metadata: { namespace: 'shop', name }, status }));
+  const send = mock.fn(listServer({}).send);
+  await readStuck({ send }, sets as unknown as Parameters<typeof readStuck>[1]);
+  assert.equal(send.mock.callCount(), 1);
+});

@@ -182,10 +182,12 @@ export async function readStuck(cluster: ApiServer, workloads: readonly Workload
   const updating = workloads.filter(
     ({ kind, status }) => kind === 'StatefulSet' && status?.updateRevision !== status?.currentRevision,
   );
-  const found = await inBatches(updating, async (set) =>
-    stuckFinding(keyOf(set), setFacts(set, await podsOf(cluster, set))),
-  );
-  return found.filter((each) => each !== undefined);
+  const namespaces = Map.groupBy(updating, ({ metadata }) => metadata.namespace ?? '');
+  const found = await inBatches([...namespaces], async ([namespace, sets]) => {
+    const pods = await podsBySet(cluster, namespace);
+    return sets.flatMap((set) => stuckFinding(keyOf(set), setFacts(set, pods.get(set.metadata.name) ?? [])) ?? []);
+  });
+  return found.flat();
 }
 
 interface Pod extends Named {
@@ -193,14 +195,15 @@ interface Pod extends Named {
   readonly status?: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
 }
 
-async function podsOf(cluster: ApiServer, { metadata, spec }: Workload): Promise<readonly Pod[]> {
-  const labels = Object.entries(spec?.selector?.matchLabels ?? {}).map(([key, value]) => `${key}=${value}`);
-  const path = `/api/v1/namespaces/${metadata.namespace}/pods?labelSelector=${encodeURIComponent(labels.join())}`;
+/** One list for all StatefulSets of a namespace, because each of their selectors can select all of its pods. */
+async function podsBySet(cluster: ApiServer, namespace: string) {
+  const path = `/api/v1/namespaces/${namespace}/pods?labelSelector=controller-revision-hash`;
   const pods = await list(cluster, path, undefined, (pod) => {
     const [own, status] = [objectAt(asObject(pod), 'metadata'), objectAt(asObject(pod), 'status')];
     return { metadata: leanMetadata(own), status: { conditions: leanConditions(status) } } as unknown as Pod;
   });
-  return pods.filter((pod) => ownerOf(pod)?.kind === 'StatefulSet' && ownerOf(pod)?.name === metadata.name);
+  const owned = pods.filter((pod) => ownerOf(pod)?.kind === 'StatefulSet');
+  return Map.groupBy(owned, (pod) => ownerOf(pod)?.name);
 }
 
 function setFacts({ metadata, spec = {}, status = {} }: Workload, pods: readonly Pod[]): StatefulSetFacts {

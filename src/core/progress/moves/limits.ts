@@ -56,19 +56,20 @@ interface Results {
   readonly waves: readonly Wave[];
 }
 
-/** After this wait, a namespace without a moving pod may use one spare place. */
 const longWaitMs = 600_000;
+
+/** These namespaces take turns, and may use one spare place if they have no moving pod. */
+export function longWaiting(waves: readonly Wave[], nowMs: number): ReadonlySet<string> {
+  const old = waves.filter(({ since }) => nowMs - (parseRfc3339(since) ?? 0) >= longWaitMs);
+  return new Set(old.flatMap(({ namespaces }) => namespaces));
+}
 
 /**
  * Slow start: three pods try a revision at a time. Each workload that has succeeded lately adds a place, and failures take places away.
  * One success proves little, because that pod may have no readiness probe, and failures take longer. Slow moves do not count.
  */
 export function slowStartTest({ stops, successes, waves }: Results, nowMs: number) {
-  const waiting = new Set(
-    waves
-      .filter(({ since }) => nowMs - (parseRfc3339(since) ?? 0) >= longWaitMs)
-      .flatMap(({ namespaces }) => namespaces),
-  );
+  const waiting = longWaiting(waves, nowMs);
   const failures = failureCounter(stops);
   const succeeded = Map.groupBy(recent(successes, nowMs), ([, { to }]) => to);
   return (move: Move, running: readonly Move[]): boolean => {

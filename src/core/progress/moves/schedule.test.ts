@@ -823,3 +823,15 @@ test('pods whose workload is not known yet do not move, and the stops of their n
   const [{ stops }, moves] = nextMoves(cluster.rules, cluster.schedule, unread, cluster.nowMs + dayMs);
   assert.deepEqual([stops.map(({ name }) => name), moves], [['web'], []]);
 });
+
+test('a namespace that keeps creating pods delays the upgrades of production by ten minutes at most', () => {
+  const cluster = new Cluster({ proxiesPerMinute: 60 }, ['shop/web/0']);
+  const passes = Array.from({ length: 320 }, (_, pass) => {
+    for (const name of ['a', 'b', 'c', 'd']) cluster.put(`staging/${name}/${pass}`, older);
+    const begun = cluster.pass();
+    cluster.end({ kind: 'later', because: 'it is starting' });
+    return begun;
+  });
+  const first = passes.findIndex((begun) => begun.includes('shop/web/0'));
+  assert.ok(first >= 300, `pass ${first}`);
+});

@@ -10,7 +10,7 @@ import { moveCostMs, type Wave } from '../../rollout/fleet/index.ts';
 import { isFailure, type MoverState, type Stop } from '../index.ts';
 import { againMs, lastTry, markStalled, nextTry, type Try, triedKey } from './back-off.ts';
 import { beginTimes, wavesOf } from './due.ts';
-import { hasRoom, type Successes, slowStartTest, withSuccess } from './limits.ts';
+import { hasRoom, longWaiting, type Successes, slowStartTest, withSuccess } from './limits.ts';
 import { isUrgent, type Move, type MoveRules, type Pending, reasons } from './pending.ts';
 import { type MoveResult, remainingStops, stopsAfter } from './stops.ts';
 import { noTurns, type Turns, takeTurns, turnRanks } from './turns.ts';
@@ -79,6 +79,7 @@ function candidates(rules: MoveRules, schedule: Schedule, all: readonly Pending[
   const pending = all.filter(({ pods }) => pods.keys().some(mayBegin)).map((each) => markStalled(schedule.tried, each));
   const beginMs = beginTimes(rules, schedule, pending, nowMs);
   const triedOf = (uid: string, of: Pending) => lastTry(schedule.tried, uid, of);
+  const waiting = longWaiting(schedule.waves, nowMs);
   const ranked = pending.flatMap((each) => {
     if (beginMs(each) > nowMs || (each.isOwnerUnread && !each.hasCrashed)) return [];
     const [uid, name] =
@@ -86,17 +87,17 @@ function candidates(rules: MoveRules, schedule: Schedule, all: readonly Pending[
       each.pods.entries().find(([id]) => mayBegin(id) && againMs(triedOf(id, each), each) <= nowMs) ??
       [];
     if (uid === undefined || name === undefined) return [];
-    const rank = rankOf(each, triedOf(uid, each)?.count ?? 0, rules, schedule);
+    const turn = turnRanks(schedule.turns, each, waiting.has(each.namespace));
+    const rank = [...turn, ...rankOf(each, triedOf(uid, each)?.count ?? 0, rules)];
     return { rank, move: { pod: { uid, name }, beganMs: nowMs, ...each } };
   });
   return ranked.sort((a, b) => compareRanks(a.rank, b.rank)).map(({ move }) => move);
 }
 
 /** Lower ranks begin first. A later number counts only if the earlier ones are equal. */
-function rankOf(pending: Pending, tries: number, { fleet }: MoveRules, { turns }: Schedule): readonly number[] {
+function rankOf(pending: Pending, tries: number, { fleet }: MoveRules): readonly number[] {
   const isProduction = pending.bucket === fleet.defaultBucket;
   return [
-    ...turnRanks(turns, pending),
     tries,
     reasons.indexOf(pending.reason),
     Number(isUrgent(pending) ? !isProduction : isProduction), // production goes back first and forward last

@@ -55,3 +55,8 @@ for (const [what, own] of [
     const permission = restartPermission(moving, { ...state, pods: [replaced], services: servicesFor(1) });
     assert.deepEqual(permission, { kind: 'alone', service: 'Service x0', other: 'old' });
   });
+
+test('an ExternalName Service with a selector is not published', () => {
+  const services = [{ metadata: { name: 'alias' }, spec: { type: 'ExternalName', selector: labels } }];
+  assert.equal(restartPermission(pod, { ...state, pods: [pod], services }).kind, 'now');
+});

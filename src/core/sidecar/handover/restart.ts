@@ -41,8 +41,9 @@ export type RestartPermission =
   /** First these Services have to publish the pod although it is not ready, because no other pod can take its requests. */
   | { readonly kind: 'publish'; readonly services: readonly Service[] };
 
+/** Kubernetes ignores the selector of an ExternalName Service. */
 export function servicesOf(pod: Pod, services: readonly Service[]): readonly Service[] {
-  return services.filter(({ spec }) => isSelected(pod, spec?.selector));
+  return services.filter(({ spec }) => spec?.type !== 'ExternalName' && isSelected(pod, spec?.selector));
 }
 
 export function entriesOf(pod: Pod, entries: readonly ServiceEntry[]): readonly ServiceEntry[] {
