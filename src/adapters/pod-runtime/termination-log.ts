@@ -1,7 +1,7 @@
 // The container's termination message: a file that is created before the container starts and read after it has ended.
-import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, closeSync, mkdirSync, openSync, readSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Container } from '../../core/pod/lifecycle/index.ts';
+import { type Container, terminationFileBytes } from '../../core/pod/lifecycle/index.ts';
 import type { BindMount } from './volumes.ts';
 
 const fileName = 'termination-log';
@@ -15,9 +15,16 @@ export function createTerminationLog(folder: string, container: Container): Bind
   return { source, target: container.terminationMessagePath ?? '/dev/termination-log', readOnly: false };
 }
 
-/** The first 4096 characters of the file; undefined if it is empty. */
+/** The end of the file, which can have any size; undefined if it is empty. */
 export function readTerminationLog(folder: string): string | undefined {
   const file = join(folder, fileName);
   const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
-  return size === 0 ? undefined : readFileSync(file, 'utf8').slice(0, 4096);
+  if (size === 0) return undefined;
+  const end = Buffer.alloc(Math.min(size, terminationFileBytes));
+  const descriptor = openSync(file, 'r');
+  try {
+    return end.toString('utf8', 0, readSync(descriptor, end, { position: size - end.length }));
+  } finally {
+    closeSync(descriptor);
+  }
 }

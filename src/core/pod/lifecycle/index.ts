@@ -61,7 +61,12 @@ export {
   type Timing,
 } from './policy.ts';
 export { restartCountOfLogs } from './restart/restart-count.ts';
-export { type MessageSources, sharedMessages, terminationMessage } from './status/termination-message.ts';
+export {
+  type MessageSources,
+  sharedMessages,
+  terminationFileBytes,
+  terminationMessage,
+} from './status/termination-message.ts';
 export { compareDeferred, type DeferredResize } from './sync/resize.ts';
 export {
   criticalPriority,

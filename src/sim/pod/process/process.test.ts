@@ -32,6 +32,10 @@ const scripts: readonly (readonly [
 ])[] = [
   ['sleep 2', [], [2000, 0]],
   ['sleep 2; exit 1', [], [2000, 1]],
+  ['sh -c "exec sleep 1"; sleep 2', [], [3000, 0]],
+  ['sh -c "exit 3" || sleep 1; sh -c "exit 4"', [], [1000, 4]],
+  ['x=1; sh -c "x=2"; exit $x', [], [0, 1]],
+  ['exec sh -c "exit 3"; sleep 1', [], [0, 3]],
   ['exit 300', [], [0, 44]],
   ['false', [], [0, 1]],
   ['false || exit 3; exit 4', [], [0, 3]],

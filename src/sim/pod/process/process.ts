@@ -213,6 +213,8 @@ function* perform(self: Self, statement: Statement): Steps {
       };
     case 'group':
       return yield* sequence(self, statement.statements);
+    case 'shell':
+      return yield* nestedShell(self, statement.statements);
     case 'either':
       return yield* either(self, statement);
     case 'not': {
@@ -226,6 +228,19 @@ function* perform(self: Self, statement: Statement): Steps {
     default:
       return runSimple(self, statement);
   }
+}
+
+function* nestedShell(self: Self, statements: readonly Statement[]): Steps {
+  const [traps, variables] = [new Map(self.traps), new Map(self.variables)];
+  const exit = yield* sequence(self, statements);
+  restore(self.traps, traps);
+  restore(self.variables, variables);
+  return done(self, exit?.code ?? self.status);
+}
+
+function restore<T>(map: Map<string, T>, saved: ReadonlyMap<string, T>): void {
+  map.clear();
+  for (const [key, value] of saved) map.set(key, value);
 }
 
 function* either(self: Self, statement: Statement & { readonly kind: 'either' }): Steps {

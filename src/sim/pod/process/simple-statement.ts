@@ -22,7 +22,7 @@ const maxTextLength = 65_536;
 
 export type SimpleStatement = Exclude<
   Statement,
-  { readonly kind: 'sleep' | 'exit' | 'group' | 'either' | 'not' | 'if' | 'loop' }
+  { readonly kind: 'sleep' | 'exit' | 'group' | 'shell' | 'either' | 'not' | 'if' | 'loop' }
 >;
 
 export function runSimple(shell: ShellState, statement: SimpleStatement): undefined {

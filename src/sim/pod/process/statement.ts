@@ -28,6 +28,8 @@ export type Statement =
   | { readonly kind: 'compare'; readonly left: Word; readonly operator: Comparison; readonly right: Word }
   | { readonly kind: 'assign'; readonly name: string; readonly value: Word }
   | { readonly kind: 'group'; readonly statements: readonly Statement[] }
+  /** `sh -c` inside a script. Its `exit`, variables and traps end with it. */
+  | { readonly kind: 'shell'; readonly statements: readonly Statement[] }
   | {
       readonly kind: 'either';
       readonly first: Statement;

@@ -233,7 +233,7 @@ function nested({ args, parseScript }: Call): Statement {
   if (!/^(?:-[eilux]*o \w+ |-[eilux]+ |--[a-z]+ )*-[eilux]*c$/.test(flags) || args.length !== scriptAt + 1)
     throw new UnsupportedSyntax('a shell is supported only as sh -c SCRIPT');
   return {
-    kind: 'group',
+    kind: 'shell',
     statements: parseScript(literal(args[scriptAt] ?? []), /(?:^| )-[a-z]*e| errexit/.test(flags)),
   };
 }

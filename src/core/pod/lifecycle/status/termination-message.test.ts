@@ -31,6 +31,7 @@ test('a termination message has at most 4096 bytes of the file, or 80 lines and 
   const failed = (content: string, log: string) =>
     terminationMessage({ name: 'a', terminationMessagePolicy: fallback }, { exitCode: 1, file: content, log });
   assert.equal(failed('é'.repeat(5000), '').length, 2048);
+  assert.match(failed(`start${'x'.repeat(5000)}end`, ''), /^x+end$/);
   assert.equal(failed('', 'x\n'.repeat(200)), 'x\n'.repeat(80));
   assert.equal(failed('', 'y'.repeat(5000)).length, 2048);
 });

@@ -2,7 +2,8 @@
 // status/status_manager.go). Limits are in bytes of UTF-8, as in the kubelet.
 import type { Container } from '../pod.ts';
 
-const fileLimit = 4096;
+/** The kubelet reads this many bytes from the end of the file. */
+export const terminationFileBytes = 4096;
 const logLimit = 2048;
 const logLines = 80;
 const podLimit = 12 * 1024;
@@ -15,9 +16,9 @@ export interface MessageSources {
 }
 
 export function terminationMessage(container: Container, { exitCode, file, log }: MessageSources): string {
-  if (file !== undefined && file !== '') return head(file, fileLimit);
+  if (file !== undefined && file !== '') return tail(file, terminationFileBytes);
   const fallsBack = container.terminationMessagePolicy === 'FallbackToLogsOnError' && exitCode !== 0;
-  return fallsBack ? tail(log) : '';
+  return fallsBack ? tail(lastLines(log), logLimit) : '';
 }
 
 /** Cuts the messages of a pod's containers, which share 12 KiB in equal parts. */
@@ -37,15 +38,18 @@ function head(text: string, limit: number): string {
   return text;
 }
 
-function tail(log: string): string {
+function lastLines(log: string): string {
   const lines = log.split('\n');
-  const last = lines.slice(-logLines - (log.endsWith('\n') ? 1 : 0)).join('\n');
-  const chars = Array.from(last);
+  return lines.slice(-logLines - (log.endsWith('\n') ? 1 : 0)).join('\n');
+}
+
+function tail(text: string, limit: number): string {
+  const chars = Array.from(text);
   let bytes = 0;
   let start = chars.length;
   while (start > 0) {
     bytes += bytesOf(chars[start - 1]!);
-    if (bytes > logLimit) break;
+    if (bytes > limit) break;
     start--;
   }
   return chars.slice(start).join('');
