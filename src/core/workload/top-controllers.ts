@@ -60,7 +60,7 @@ const maxNameLength = 253;
 
 /** The API server limits the names of objects, but not those in owner references and annotations. */
 export function limitName(name = ''): string {
-  return name.length > maxNameLength ? detachText(name.slice(0, maxNameLength)) : name;
+  return name.length > maxNameLength ? detachText(name.slice(0, maxNameLength).toWellFormed()) : name;
 }
 
 function named(controller: Controller | undefined): Controller | undefined {

@@ -103,3 +103,8 @@ test('the table has the revision of each tag', () => {
   const injectors = [{ tag: 'stable', revision: 'b-2' } as Injector];
   assert.deepEqual(policyTable({ rules, served, injectors, namespaces: [], selecting: [] }).tags, { stable: 'b-2' });
 });
+
+test('a key never ends with half of a character', () => {
+  const keys = selectingKeys({ namespace: 'n', kind: 'Deployment', name: `${'a'.repeat(244)}😀a` });
+  assert.ok(keys.every((key) => key.isWellFormed()));
+});

@@ -111,9 +111,13 @@ export function selectingKeys({
 /** Kubernetes shortens a longer name, so that `NAME-HASH` has at most 253 characters. A hash has up to 10. */
 const longestKeptName = 242;
 
+/** The API server would replace half of a character, so the stored table would always differ. */
 function replicaSetKeys(namespace: string, name: string): readonly string[] {
   const count = Math.max(0, name.length - longestKeptName) + 1;
-  return Array.from({ length: count }, (_, cut) => `${namespace}/ReplicaSet/${name.slice(0, name.length - cut)}`);
+  return Array.from(
+    { length: count },
+    (_, cut) => `${namespace}/ReplicaSet/${name.slice(0, name.length - cut).toWellFormed()}`,
+  );
 }
 
 const ownsPods: ReadonlySet<string> = new Set(['ReplicaSet', 'StatefulSet', 'DaemonSet', 'ReplicationController']);
