@@ -92,6 +92,8 @@ function writeMesh(): void {
   const valid = meshStatus(lateUpgrade);
   const revisions = { a: { ...valid.clusters[''], moved: 11 } };
   assert.throws(() => write({ ...valid, revisions }), /more moved pods than pods/);
+  const dryRun = ['replace', '--raw', `${meshPath}/status?dryRun=All`];
+  assert.deepEqual(send(dryRun, { ...mesh, status: { mover: valid.mover } })['status'], { mover: valid.mover });
   assert.deepEqual(write(valid)['status'], valid);
   assert.match(kubectl(['get', 'mesh']), /^default +1-26-0 +5\/10 +late +2027-01-09T00:00:00Z +2 +false /m);
 }

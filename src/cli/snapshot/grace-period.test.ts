@@ -9,6 +9,7 @@ for (const [given, written] of [
   ['45', 45],
   ['-1', 0],
   ['"x"', 0],
+  ['{"toString": 1}', 0],
   ['9223372036854775807', 2 ** 31 - 1],
 ] as const)
   test(`a snapshot has a grace period and replicas of ${given} as ${written}`, async () => {

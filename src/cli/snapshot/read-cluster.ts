@@ -138,7 +138,10 @@ interface Found {
 }
 
 /** Kubernetes accepts any 64-bit number, and a custom kind any value, which would make the snapshot invalid. Manifests yield a bigint for large ones. */
-const countOf = (value: unknown): number => Math.min(Math.max(Math.trunc(Number(value)) || 0, 0), 2 ** 31 - 1);
+function countOf(value: unknown): number {
+  const number = typeof value === 'object' ? 0 : Math.trunc(Number(value)) || 0;
+  return Math.min(Math.max(number, 0), 2 ** 31 - 1);
+}
 
 function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): InventoryWorkload {
   const { namespace, revision, isOutside: outsideMesh = false, podLabels = {}, unreached } = facts;

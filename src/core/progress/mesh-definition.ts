@@ -147,12 +147,14 @@ export function isResumed(mesh: Mesh, seenGeneration = mesh.status?.observedGene
 }
 
 const paused = z.boolean().default(false).describe('While it is true, the mover begins no move.');
-const hasValidCounts = 'self.revisions.all(r, self.revisions[r].moved <= self.revisions[r].pods)';
+const hasValidCounts =
+  '!has(self.revisions) || self.revisions.all(r, self.revisions[r].moved <= self.revisions[r].pods)';
 
 const mesh = z
   .object({
     spec: z.object({ paused }).default({ paused: false }),
-    status: status.meta(rule(hasValidCounts, 'a revision cannot have more moved pods than pods')).optional(),
+    // Before the first reading of the progress, it has only the mover's state.
+    status: status.partial().meta(rule(hasValidCounts, 'a revision cannot have more moved pods than pods')).optional(),
   })
   .meta({
     description: 'How far the upgrade of the mesh is in this cluster.',

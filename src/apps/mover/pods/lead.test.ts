@@ -18,10 +18,11 @@ interface Server {
   readonly rejectsProgress?: boolean;
   /** Thrown when a pod is read. */
   readonly bug?: Error;
+  readonly readProgress?: LeadContext['readProgress'];
 }
 
 /** Leads a cluster whose Mesh has a failed move. Returns the log, and the operations of the patches that were accepted. */
-async function lead({ uids, rejectsProgress = false, bug }: Server) {
+async function lead({ uids, rejectsProgress = false, bug, ...more }: Server) {
   const [lines, written, leadership] = [[] as string[], [] as { path: string }[], new AbortController()];
   let passes = 0;
   const send = async ({ method, path, body }: ClusterRequest) => {
@@ -37,10 +38,7 @@ async function lead({ uids, rejectsProgress = false, bug }: Server) {
     written.push(...operations);
     return { status: 200, body: {} };
   };
-  await leadPods(
-    contextOf(send, lines, () => passes * 2000),
-    leadership.signal,
-  );
+  await leadPods({ ...contextOf(send, lines, () => passes * 2000), ...more }, leadership.signal);
   return { lines, written };
 }
 
@@ -82,3 +80,21 @@ test('an unexpected error that lasts is written to the status', async () => {
   const { written } = await lead({ uids: ['a', ...Array(300).fill('b')], bug: new RangeError('too deep') });
   assert.match(JSON.stringify(written), /RangeError: too deep/);
 });
+
+test("the mover's state is written although the progress cannot be read", async () => {
+  const readProgress = () => Promise.reject(new Error('the conversion webhook is down'));
+  const { written } = await lead({ uids: ['a', 'a', 'a', 'a'], readProgress });
+  assert.partialDeepStrictEqual(written, [{ path: '/status/mover', value: { stops } }]);
+});
+
+for (const [passes, isRemoved] of [
+  [25, false],
+  [60, true],
+] as const)
+  test(`after readings have failed for ${passes} passes, the progress is removed: ${isRemoved}`, async () => {
+    let reads = 0;
+    const readProgress = () => (reads++ === 0 ? Promise.resolve(progress) : Promise.reject(new Error('down')));
+    const { written } = await lead({ uids: Array<string>(passes).fill('a'), readProgress });
+    const last = written.findLast(({ path }) => path === '/status');
+    assert.equal(JSON.stringify(last).includes('Complete'), !isRemoved);
+  });

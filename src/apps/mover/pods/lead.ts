@@ -28,7 +28,7 @@ import type { Way } from '../../../core/rollout/fleet/index.ts';
 import { TransientError } from '../../../core/std/errors.ts';
 import { withoutUndefined } from '../../../core/std/json.ts';
 import { fenced } from '../leadership.ts';
-import { readOrCreateMesh, writeStatus } from './mesh.ts';
+import { readOrCreateMesh, writeMoverState, writeStatus } from './mesh.ts';
 import { PodMover, type PodMoverContext } from './pod-mover.ts';
 import { logFields, type ReportContext, reportMove } from './report.ts';
 
@@ -68,6 +68,8 @@ export async function leadPods(context: LeadContext, leadership: AbortSignal): P
 
 const retryMs = 10_000;
 const heartbeatMs = 30_000;
+/** After readings have failed for this long, the old progress is removed from the Mesh, so that it cannot say `Complete`. */
+const staleMs = 60_000;
 
 class Leader {
   readonly #context: LeadContext;
@@ -77,6 +79,7 @@ class Leader {
   /** Undefined before the first pass. */
   #state: { readonly mesh: Mesh; readonly passedMs: number; schedule: Schedule } | undefined;
   #measured: { readonly progress: Progress; readonly againMs: number } | undefined;
+  #failingSinceMs: number | undefined;
   #published = { text: '', atMs: 0 };
 
   constructor(context: LeadContext, leadership: AbortSignal) {
@@ -141,7 +144,11 @@ class Leader {
       ...this.#saved(schedule, passedMs),
       stops: schedule.stops,
       isPaused: isMeshPaused(mesh),
+    }).catch((error: unknown) => {
+      this.#failingSinceMs ??= beganMs;
+      throw error;
     });
+    this.#failingSinceMs = undefined;
     this.#measured = { progress, againMs: beganMs + Math.max(retryMs, 20 * (nowMs() - beganMs)) };
   }
 
@@ -153,21 +160,23 @@ class Leader {
     return { ...moverState(schedule, nowMs), ...machines };
   }
 
+  /** It does not wait for the progress, because Krispr needs the stops also while a list fails or is slow. */
   async publish(): Promise<void> {
-    if (this.#state === undefined || this.#measured === undefined) return;
+    if (this.#state === undefined) return;
+    const { cluster, metrics } = this.#context;
     const { schedule, mesh, passedMs } = this.#state;
     const { generation, uid } = mesh.metadata;
-    const { progress } = this.#measured;
-    const text = JSON.stringify([progress, this.#saved(schedule, 0), generation, uid]);
+    const isStale = passedMs - (this.#failingSinceMs ?? passedMs) >= staleMs;
+    const progress = isStale ? undefined : this.#measured?.progress;
+    const text = JSON.stringify([progress, isStale, this.#saved(schedule, 0), generation, uid]);
     if (text === this.#published.text && passedMs - this.#published.atMs < heartbeatMs) return;
-    const pass = {
-      progress,
-      mover: this.#saved(schedule, passedMs),
-      isPaused: isMeshPaused(mesh),
-      nowMs: passedMs,
-    };
-    await writeStatus(this.#context.cluster, { ...pass, generation, previous: mesh.status });
-    this.#context.metrics.observe(pass);
+    const state = { mover: this.#saved(schedule, passedMs), generation, previous: isStale ? undefined : mesh.status };
+    if (progress === undefined) await writeMoverState(cluster, state);
+    else {
+      const pass = { ...state, progress, isPaused: isMeshPaused(mesh), nowMs: passedMs };
+      await writeStatus(cluster, pass);
+      metrics.observe(pass);
+    }
     this.#published = { text, atMs: passedMs };
   }
 }

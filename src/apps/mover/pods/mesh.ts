@@ -27,16 +27,31 @@ export async function readOrCreateMesh(cluster: Cluster): Promise<Mesh> {
   });
 }
 
-/** If the API server rejects the progress, the mover's state is still written, because the next leader and Krispr need it. */
+/** If the API server rejects the progress, the mover's state is still written. */
 export async function writeStatus(cluster: Cluster, input: MeshStatusInput): Promise<void> {
-  const request = { method: 'PATCH', path: `${meshPath}/status`, contentType: 'application/json-patch+json' } as const;
-  const write = (values: object) =>
-    sendTo(cluster, { ...request, body: Object.entries(values).map(([path, value]) => ({ op: 'add', path, value })) });
   try {
-    await write({ '/status': meshStatus(input) });
+    await patchStatus(cluster, { '/status': meshStatus(input) });
   } catch (error) {
-    if (input.previous !== undefined)
-      await write({ '/status/mover': input.mover, '/status/observedGeneration': input.generation });
+    await writeMoverState(cluster, input);
     throw error;
   }
+}
+
+/** Writes only what the next leader and Krispr need. Without `previous`, it removes all other fields. */
+export async function writeMoverState(
+  cluster: Cluster,
+  { mover, generation, previous }: Pick<MeshStatusInput, 'mover' | 'generation' | 'previous'>,
+): Promise<void> {
+  const fields = { '/status/mover': mover, '/status/observedGeneration': generation };
+  await patchStatus(cluster, previous === undefined ? { '/status': {}, ...fields } : fields);
+}
+
+async function patchStatus(cluster: Cluster, values: object): Promise<void> {
+  const body = Object.entries(values).map(([path, value]) => ({ op: 'add', path, value }));
+  await sendTo(cluster, {
+    method: 'PATCH',
+    path: `${meshPath}/status`,
+    contentType: 'application/json-patch+json',
+    body,
+  });
 }
