@@ -11,7 +11,7 @@ export interface Election {
 
 const renewMs = 2000;
 const checkMs = 100;
-const endMs = 120_000;
+const longestWaitMs = 120_000;
 
 /** Calls `lead` each time that this replica becomes the leader. Resolves after `stop` has aborted. `sleep` must end early then. */
 export async function whileLeader(
@@ -38,7 +38,7 @@ async function waitForEnd(work: Promise<unknown>, { sleep, log }: Election, stop
   const ended = work.then(() => true);
   for (let waitedMs = 0; !stop.aborted; waitedMs += checkMs) {
     if (await Promise.race([ended, sleep(checkMs).then(() => false)])) return;
-    if (waitedMs >= endMs) return log.error({}, 'the work of the last leadership has not ended');
+    if (waitedMs >= longestWaitMs) return log.error({}, 'the work of the last leadership has not ended');
   }
   await work;
 }

@@ -139,7 +139,7 @@ async function lead(server: Server, { namespace, interval: intervalMs }: MoverFl
       ),
       cloud && leadMachines({ ...leader, ...machineSources(server, cloud), intervalMs, onFound }, signal),
     ]);
-    // A pass that has ended late has set its gauges again.
+    // A pass that was still running may have set the gauges after the abort.
     if (!elector.isLeader()) metrics.setLeader(false);
   });
   await elector.release();

@@ -11,7 +11,7 @@ const namespaceBytes = 5 * 2 ** 20;
 const totalBytes = 12 * 2 ** 20;
 /** A pod grows during its move, which must not stop that move. */
 const growth = 1.5;
-/** The rest is kept for holds, rollbacks and repairs. */
+/** Upgrades may use this part of the limits. The rest is kept for holds, rollbacks and repairs. */
 const partOfUpgrades = 0.7;
 
 export class NoRoomError extends TransientError {}
@@ -48,7 +48,8 @@ export class LargeObjects {
     if (bytes <= share.bytes) return;
     const others = [...this.#shares].filter((each) => each !== share && each.bytes > largeBytes);
     const near = others.filter(({ namespace }) => namespace === share.namespace);
-    const factor = bytes <= growth * share.bytes ? growth : share.isUrgent ? 1 : partOfUpgrades;
+    const part = share.isUrgent ? 1 : partOfUpgrades;
+    const factor = bytes <= growth * share.bytes ? growth : part;
     const exceeds = (shares: readonly Share[], limit: number): boolean =>
       shares.length > 0 && shares.reduce((sum, each) => sum + each.bytes, bytes) > factor * limit;
     if (bytes > largeBytes && (exceeds(near, namespaceBytes) || exceeds(others, totalBytes)))

@@ -126,11 +126,11 @@ class Leader {
 
   /** An error that lasts becomes a refusal, so that the status shows it. This includes bugs. */
   #resultOf(error: unknown, move: Move, [way = 'in-place']: readonly Way[]): MoveResult {
-    const isOfRequest = error instanceof TransientError;
+    const isFailedRequest = error instanceof TransientError;
     const isStopped = this.#leadership.aborted || this.#running.get(move)?.signal.aborted;
-    const because = isOfRequest ? error.message : String(error);
-    if ((isStopped && !isOfRequest) || this.#state === undefined) return { kind: 'later', because };
-    if (!isOfRequest) this.#context.log.error({ ...logFields(move), err: error }, 'unexpected error in a move');
+    const because = isFailedRequest ? error.message : String(error);
+    if ((isStopped && !isFailedRequest) || this.#state === undefined) return { kind: 'later', because };
+    if (!isFailedRequest) this.#context.log.error({ ...logFields(move), err: error }, 'unexpected error in a move');
     return resultOfError(this.#state.schedule, move, { way, because }, this.#context.nowMs());
   }
 
@@ -160,7 +160,7 @@ class Leader {
     return { ...moverState(schedule, nowMs), ...machines };
   }
 
-  /** It does not wait for the progress, because Krispr needs the stops also while a list fails or is slow. */
+  /** Writes the stops even without a progress, because Krispr needs them while a list fails or is slow. */
   async publish(): Promise<void> {
     if (this.#state === undefined) return;
     const { cluster, metrics } = this.#context;

@@ -111,7 +111,7 @@ export function selectingKeys({
 /** Kubernetes shortens a longer name, so that `NAME-HASH` has at most 253 characters. A hash has up to 10. */
 const longestKeptName = 242;
 
-/** The API server would replace half of a character, so the stored table would always differ. */
+/** A cut can split a surrogate pair. The API server replaces the remaining half, so the keys must do the same. */
 function replicaSetKeys(namespace: string, name: string): readonly string[] {
   const count = Math.max(0, name.length - longestKeptName) + 1;
   return Array.from(

@@ -58,7 +58,7 @@ interface Results {
 
 const longWaitMs = 600_000;
 
-/** These namespaces take turns, and may use one spare place if they have no moving pod. */
+/** The namespaces that have waited ten minutes. They take turns, and may use one spare place if they have no moving pod. */
 export function longWaiting(waves: readonly Wave[], nowMs: number): ReadonlySet<string> {
   const old = waves.filter(({ since }) => nowMs - (parseRfc3339(since) ?? 0) >= longWaitMs);
   return new Set(old.flatMap(({ namespaces }) => namespaces));

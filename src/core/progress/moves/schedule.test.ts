@@ -824,7 +824,7 @@ test('pods whose workload is not known yet do not move, and the stops of their n
   assert.deepEqual([stops.map(({ name }) => name), moves], [['web'], []]);
 });
 
-test('a namespace that keeps creating pods delays the upgrades of production by ten minutes at most', () => {
+test('production gets a turn after ten minutes, although another namespace keeps creating pods', () => {
   const cluster = new Cluster({ proxiesPerMinute: 60 }, ['shop/web/0']);
   const passes = Array.from({ length: 320 }, (_, pass) => {
     for (const name of ['a', 'b', 'c', 'd']) cluster.put(`staging/${name}/${pass}`, older);

@@ -32,7 +32,7 @@ export type MoveResult =
       /** See `Refusal`. */
       readonly isLasting?: true;
     } & Pick<Stop, 'remedy' | 'cause'>)
-  /** Nothing is wrong with the pod. For example, it is starting or has gone. `isSoon`: the pod has to be watched, so it gets no back-off. */
+  /** Nothing is wrong with the pod. For example, it is starting or has gone. `isSoon`: the next try gets no back-off. */
   | { readonly kind: 'later'; readonly because: string; readonly isSoon?: true };
 
 /** Most refusals also end when a pod of the workload is marked as moving. A try alone is not enough, because most are refused again. */

@@ -6,7 +6,7 @@ import { isUrgent, type Pending } from './pending.ts';
 export interface Turns {
   /** The number of passes in which moves began. */
   readonly count: number;
-  /** The last such pass of each `ownerOf` and `upgraderOf`. */
+  /** The last such pass of each `ownerOf` and `upgradeKeyOf`. */
   readonly last: ReadonlyMap<string, number>;
 }
 
@@ -18,14 +18,14 @@ const mostTurns = 10_000;
 /** Upgrades take at most one of this many passes from holds and rollbacks. */
 const upgradesEvery = 8;
 
-/** Upgrades that have waited long take one of this many passes from the order of risk. */
+/** In one of this many passes, upgrades that have waited long take turns, regardless of their risk. */
 const waitingEvery = 4;
 
 /** Lower ranks begin first. The namespace of the last turn always waits for other urgent moves. */
 export function turnRanks(turns: Turns, pending: Pending, hasWaitedLong: boolean): readonly number[] {
   const { count, last } = turns;
   const takesTurns = hasWaitedLong && !isUrgent(pending) && count % waitingEvery === waitingEvery - 1;
-  return [...urgentRanks(turns, pending), takesTurns ? (last.get(upgraderOf(pending)) ?? 0) : count + 1];
+  return [...urgentRanks(turns, pending), takesTurns ? (last.get(upgradeKeyOf(pending)) ?? 0) : count + 1];
 }
 
 function urgentRanks({ count, last }: Turns, pending: Pending): readonly number[] {
@@ -38,9 +38,9 @@ export function takeTurns(turns: Turns, begun: readonly Pending[]): Turns {
   if (begun.length === 0) return turns;
   const count = turns.count + 1;
   const kept = turns.last.entries().filter(([, turn]) => count - turn < mostTurns);
-  const owners = [...begun.map(ownerOf), ...begun.filter((each) => !isUrgent(each)).map(upgraderOf)];
+  const owners = [...begun.map(ownerOf), ...begun.filter((each) => !isUrgent(each)).map(upgradeKeyOf)];
   return { count, last: new Map([...kept, ...owners.map((owner) => [owner, count] as const)]) };
 }
 
 const ownerOf = (pending: Pending): string => (isUrgent(pending) ? pending.namespace : '');
-const upgraderOf = ({ namespace }: Pending): string => `upgrades/${namespace}`;
+const upgradeKeyOf = ({ namespace }: Pending): string => `upgrades/${namespace}`;

@@ -61,7 +61,7 @@ function hasJustEnded({ state, timer }: Socket): boolean {
 
 /**
  * The application's side of a redirected connection has the original destination. Connections inside the pod do not count.
- * Those of other clients, such as Envoy, look the same and do count.
+ * Envoy's own connections to other hosts look the same, so they count too.
  */
 function isClientOfOtherHost({ local, remote, port = 0 }: Socket): boolean {
   const [from = '', to = ''] = [local, remote].map((each) => each.split(':')[0]);
