@@ -27,6 +27,7 @@ const rows: readonly (readonly [title: string, change: Readonly<Record<string, S
   ['a script with CRLF', { 'start.sh': { ...text('#!/bin/sh\r\n'), isExecutable: true } }, /line ends of Windows$/],
   ['an address with CRLF', { 'discovery-address': text('istiod:15012\r\n') }, /line ends of Windows$/],
   ['a program of another platform', { envoy: elf(0xb7) }, /^in\/envoy: the program is not for linux-x64$/],
+  ['a version with a prefix', { 'istio-version': text('v1.25.2\n') }, /^in\/istio-version: .* no version of Istio$/],
   ['a certificate in another format', { 'root-cert.pem': text('MII') }, /no PEM certificate$/],
   [
     'an address without a port',
@@ -43,6 +44,7 @@ function problemsOf(files: Readonly<Record<string, SourceFile>>): readonly strin
 
 test('a complete folder has no problems', () => {
   assert.deepEqual(problemsOf(complete), []);
+  assert.deepEqual(problemsOf({ ...complete, 'istio-version': text('1.25.2-distroless\n') }), []);
 });
 
 test('each missing file is reported', () => {

@@ -39,7 +39,15 @@ export function contentProblems(
     const [message = '', hint = ''] = found;
     return [{ code: 'artifact-invalid', severity: 'error' as const, file: `${folder}/${name}`, message, hint }];
   });
-  return [...ofRequired, ...Array.from(files).flatMap(([name, file]) => secretProblems(`${folder}/${name}`, file))];
+  const ofSecrets = Array.from(files).flatMap(([name, file]) => secretProblems(`${folder}/${name}`, file));
+  return [...ofRequired, ...versionProblems(folder, files.get(artifactFiles.istioVersion)), ...ofSecrets];
+}
+
+/** istiod takes a proxy whose version it cannot parse for the newest one. */
+function versionProblems(folder: string, source: SourceFile | undefined): readonly Problem[] {
+  if (source === undefined || /^\d+\.\d\S*$/.test(decodeUtf8(source.start).trim())) return [];
+  const [file, hint] = [`${folder}/${artifactFiles.istioVersion}`, 'write only the version, such as 1.25.2'];
+  return [{ code: 'artifact-invalid', severity: 'error', file, message: 'the file has no version of Istio', hint }];
 }
 
 const secrets: readonly (readonly [what: string, pattern: RegExp])[] = [
