@@ -1,4 +1,5 @@
 // Reads and writes AdmissionReviews (admission.k8s.io/v1, which every API server since 1.16 supports).
+import { cutText } from '../../std/cut-text.ts';
 import { asObject, isObject, type JsonObject, textAt } from '../../std/json.ts';
 import { isNamespaceName } from '../../std/object-name.ts';
 
@@ -100,5 +101,5 @@ function isMapOrNothing(value: unknown): boolean {
 
 function shortWarning(text: string): string {
   const line = text.replace(/[\p{Cc}]+/gu, ' ');
-  return line.length <= longestWarning ? line : `${line.slice(0, longestWarning - 1).replace(/[\uD800-\uDBFF]$/, '')}…`;
+  return line.length <= longestWarning ? line : `${cutText(line, longestWarning - 1)}…`;
 }

@@ -1,5 +1,6 @@
 // What selects a new pod by its revision label, and would lose the pod with another label. An owner would then create pods without end, and a
 // Service would lose its endpoints. `../install/policy.ts` has these rules as expressions, except `lacksSidecar`.
+import { cutText } from '../../std/cut-text.ts';
 import { asObject, textAt } from '../../std/json.ts';
 import { type Labels, nameWithoutHash, revisionKey, serviceMatch, textMap } from '../../workload/index.ts';
 import type { OwnerFacts } from './deploy-age.ts';
@@ -111,13 +112,9 @@ export function selectingKeys({
 /** Kubernetes shortens a longer name, so that `NAME-HASH` has at most 253 characters. A hash has up to 10. */
 const longestKeptName = 242;
 
-/** A cut can split a surrogate pair. The API server replaces the remaining half, so the keys must do the same. */
 function replicaSetKeys(namespace: string, name: string): readonly string[] {
   const count = Math.max(0, name.length - longestKeptName) + 1;
-  return Array.from(
-    { length: count },
-    (_, cut) => `${namespace}/ReplicaSet/${name.slice(0, name.length - cut).toWellFormed()}`,
-  );
+  return Array.from({ length: count }, (_, cut) => `${namespace}/ReplicaSet/${cutText(name, name.length - cut)}`);
 }
 
 const ownsPods: ReadonlySet<string> = new Set(['ReplicaSet', 'StatefulSet', 'DaemonSet', 'ReplicationController']);

@@ -1,5 +1,6 @@
 // Chooses what the mover writes into the Mesh, whose size is limited. The next leader finds further stops by itself.
 import type { Machines } from '../../rollout/inventory/index.ts';
+import { cutText } from '../../std/cut-text.ts';
 import type { Problem } from '../../std/errors.ts';
 import { storedBytes } from '../../std/stored-bytes.ts';
 import { validRevisionName } from '../../workload/index.ts';
@@ -31,7 +32,7 @@ function byImportance(stops: readonly Stop[]): readonly Stop[] {
 
 const [mostGroups, longestMessage] = [100, 400];
 
-export const shortMessage = (text: string): string => text.slice(0, longestMessage).toWellFormed();
+export const shortMessage = (text: string): string => cutText(text.toWellFormed(), longestMessage);
 
 /** The first problem of each group of virtual machines. A message can have text from a machine. */
 export function stuckGroups(problems: readonly (Problem & { readonly stuckGroup?: string })[]): readonly StuckGroup[] {

@@ -1,5 +1,6 @@
 // Which workloads the results of moves stop, and for how long.
 import type { Way } from '../../rollout/fleet/index.ts';
+import { cutText } from '../../std/cut-text.ts';
 import { dayMs } from '../../std/duration.ts';
 import { escapeControls } from '../../std/escape-controls.ts';
 import { withoutUndefined } from '../../std/json.ts';
@@ -95,4 +96,4 @@ function isUpgrade({ reason, from, to, isHeld, isBackward }: Pending): boolean {
 
 type Unmoved = Extract<MoveResult, { readonly remedy: string }>;
 
-const shortened = (text: string): string => escapeControls(text).slice(0, 400);
+const shortened = (text: string): string => cutText(escapeControls(text), 400);

@@ -1,4 +1,5 @@
 // A hold keeps a namespace on a revision for some time, whatever rollouts.yml says. It is a ConfigMap in that namespace.
+import { cutText } from '../../std/cut-text.ts';
 import { detachText } from '../../std/detach.ts';
 import { dayMs } from '../../std/duration.ts';
 import { asObject, objectAt, textAt } from '../../std/json.ts';
@@ -45,7 +46,7 @@ export function parseHold(configMap: unknown): Hold | InvalidHold {
   if (revisionNameProblem(revision.slice(0, maxRevisionLength + 1)) !== undefined)
     return { namespace, problem: 'data.revision is not the name of a revision' };
   if (untilMs === undefined) return { namespace, problem: 'data.until is not a time such as 2027-01-09T12:00:00Z' };
-  const reason = (textAt(data, 'because') ?? '').slice(0, maxReasonLength);
+  const reason = cutText(textAt(data, 'because') ?? '', maxReasonLength);
   const because = detachText(reason.replace(/[\p{C}\p{Z}]/gu, ' '));
   return { namespace, revision, untilMs: Math.min(untilMs, latestEndMs(configMap)), because };
 }
