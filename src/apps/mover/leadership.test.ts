@@ -17,3 +17,16 @@ test('a replica leads again although the work of its last leadership hangs', asy
   await whileLeader({ ...election, sleep: () => nextTurn() }, stop.signal, lead);
   assert.deepEqual([calls, errors], [2, ['the work of the last leadership has not ended']]);
 });
+
+test('a replica does not take the Lease while it waits for the work of its last leadership', async () => {
+  const stop = new AbortController();
+  const answers = [true, true, true, false];
+  let [isHanging, renewals] = [false, 0];
+  const log = { info: () => {}, error: () => stop.abort() } as unknown as Log;
+  const renew = async (): Promise<boolean> => (renewals += Number(isHanging)) > 0;
+  const lead = (leadership: AbortSignal) =>
+    new Promise(() => leadership.addEventListener('abort', () => (isHanging = true)));
+  const election = { renew, isLeader: () => answers.shift() ?? false, log, sleep: () => nextTurn() };
+  await whileLeader(election, stop.signal, lead);
+  assert.deepEqual([isHanging, renewals], [true, 0]);
+});

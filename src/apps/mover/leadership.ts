@@ -20,7 +20,9 @@ export async function whileLeader(
   lead: (leadership: AbortSignal) => Promise<unknown>,
 ): Promise<void> {
   const { isLeader, sleep } = election;
-  const renewing = renewLease(election, stop);
+  // A replica that waits for its old work cannot lead, so it leaves the Lease to the others.
+  let isWaiting = false;
+  const renewing = renewLease({ ...election, renew: async () => !isWaiting && (await election.renew()) }, stop);
   for (; !stop.aborted; await sleep(checkMs)) {
     if (!isLeader()) continue;
     const leadership = new AbortController();
@@ -28,7 +30,9 @@ export async function whileLeader(
     // This is apart from the renewal, because a request to the API server can hang.
     while (isLeader() && !stop.aborted) await sleep(checkMs);
     leadership.abort();
+    isWaiting = true;
     await waitForEnd(work, election, stop);
+    isWaiting = false;
   }
   await renewing;
 }

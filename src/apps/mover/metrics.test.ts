@@ -34,6 +34,9 @@ test('only the leader has metrics of the upgrade, and only those of its last pas
   ]);
   metrics.setLeader(false);
   assert.deepEqual(await gaugesOf(metrics), ['leader 0']);
+  metrics.observe(lateUpgrade);
+  metrics.observeMachines([{ code: 'machine-stuck', severity: 'error', message: '' }]);
+  assert.deepEqual(await gaugesOf(metrics), ['leader 0']);
 });
 
 test('the mover serves its counters as OpenMetrics, and answers probes', async (t) => {

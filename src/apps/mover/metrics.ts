@@ -24,24 +24,32 @@ export function createMoverMetrics() {
   registry.setContentType(Registry.OPENMETRICS_CONTENT_TYPE);
   collectDefaultMetrics({ register: registry });
   const registers = [registry];
-  const leader = new Gauge({ registers, name: 'fairway_mover_leader', help: '1 while it holds the Lease.' });
   const failed = new Counter({ registers, name: 'fairway_mover_failed_passes_total', help: 'Passes with an error.' });
+  return {
+    ...registerLeader(registers),
+    countMove: registerMoves(registers),
+    countFailedPass: (): void => failed.inc(),
+    scrape: async () => ({ type: registry.contentType, text: await registry.metrics() }),
+  };
+}
+
+/** Only the leader shows its last pass. That of a former leader would keep alerts firing. */
+function registerLeader(registers: Registers) {
+  const leader = new Gauge({ registers, name: 'fairway_mover_leader', help: '1 while it holds the Lease.' });
   const [showPass, showMachines] = [registerPassGauges(registers), registerMachineProblems(registers)];
   showPass(undefined);
+  let isLeading = false;
   return {
-    /** A former leader drops its last pass, which would otherwise keep alerts firing. */
     setLeader: (isLeader: boolean): void => {
+      isLeading = isLeader;
       leader.set(Number(isLeader));
       if (isLeader) return;
       showPass(undefined);
       showMachines([]);
     },
-    /** For the leader, after each successful pass. */
-    observe: (pass: Pass): void => showPass(pass),
-    observeMachines: showMachines,
-    countMove: registerMoves(registers),
-    countFailedPass: (): void => failed.inc(),
-    scrape: async () => ({ type: registry.contentType, text: await registry.metrics() }),
+    /** After each successful pass. */
+    observe: (pass: Pass): void => showPass(isLeading ? pass : undefined),
+    observeMachines: (problems: readonly Problem[]): void => showMachines(isLeading ? problems : []),
   };
 }
 

@@ -1,4 +1,5 @@
 // Warnings about a pod that can move: what will undo the move, what stays, and requests that the move cannot see.
+import type { Pending } from '../../core/progress/moves/index.ts';
 import { pinnedProblems } from '../../core/rollout/reach/index.ts';
 import {
   backupRisks,
@@ -23,6 +24,17 @@ import { readController } from './pod-controller.ts';
 import { readRollOut } from './restart-obstacles.ts';
 import { readRevertedServices } from './reverted-services.ts';
 import { readEntryObstacle } from './service-entries.ts';
+
+/** A pod that can move in place, with its workload. */
+export interface InPlace extends Pick<Pending, 'namespace' | 'kind' | 'name' | 'from' | 'to'> {
+  readonly pod: Pod;
+  readonly warnings: readonly Problem[];
+}
+
+export interface UpgradeListener {
+  /** Called when the mover begins an upgrade in place. The move does not wait for it. */
+  readonly onUpgrade?: (move: InPlace) => unknown;
+}
 
 interface Request {
   /** Undefined: what a new pod would get. */

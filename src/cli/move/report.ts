@@ -8,11 +8,10 @@ import { pluralize } from '../../core/std/pluralize.ts';
 import { revisionName } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine } from '../shared/print.ts';
+import { showProgress } from '../shared/progress-line.ts';
 import { problemWithAccess, withAccess } from '../shared/with-access.ts';
 import { stepText } from './step-text.ts';
 import { type Choice, wayBack } from './way-back.ts';
-
-const clearLine = '\r\u001b[K';
 
 interface Route {
   readonly from: string;
@@ -147,17 +146,15 @@ export class Report {
   }
 
   #line(text: string): void {
-    if (this.#io.columns !== undefined) this.#io.stdout.write(clearLine);
+    showProgress(this.#io, '');
     for (const line of text.split('\n')) writeLine(this.#io.stdout, line);
     this.#progress();
   }
 
   #progress(): void {
-    const { columns } = this.#io;
-    if (columns === undefined || this.#steps.size === 0) return;
+    if (this.#steps.size === 0) return;
     const steps = [...this.#steps].map(([pod, step]) => `${pod}: ${step}`);
-    const text = `${this.#moved} of ${this.#routes.size} moved; ${steps.join(', ')}`;
-    this.#io.stdout.write(clearLine + text.slice(0, columns - 1));
+    showProgress(this.#io, `${this.#moved} of ${this.#routes.size} moved; ${steps.join(', ')}`);
   }
 }
 

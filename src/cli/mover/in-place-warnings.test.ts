@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Pod } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { ClusterRequest } from '../../ports/cluster.ts';
-import { readInPlaceWarnings } from './in-place-warnings.ts';
+import { checkPod, readInPlaceWarnings } from './in-place-warnings.ts';
 
 test('the same warning of several workloads is returned once, with their namespaces', async () => {
   const cluster = { send: () => Promise.resolve({ status: 403, body: {} }), follow: () => assert.fail() };
@@ -15,12 +15,11 @@ test('the same warning of several workloads is returned once, with their namespa
     ['zoo', 'B'],
   ].map(([namespace = '', message = '']) => ({
     namespace,
-    from: 'a',
-    to: 'b',
-    pod: injectedPod('a'),
+    name: 'web-1',
+    listeners: [],
     warnings: [{ ...warning, path: namespace, message }],
   }));
-  assert.deepEqual(await readInPlaceWarnings({ cluster, podHttp: () => assert.fail() }, moves), [
+  assert.deepEqual(await readInPlaceWarnings(cluster, moves), [
     { ...warning, path: 'shop, zoo', message: 'A' },
     { ...warning, path: 'zoo', message: 'B' },
   ]);
@@ -33,8 +32,9 @@ test('the dry run warns of idle tunnels and of autoscalers', async () => {
   const send = ({ path }: ClusterRequest) =>
     Promise.resolve({ status: path.includes('autoscalers') ? 200 : 403, body: { items: [autoscaler] } });
   const podHttp = () => Promise.resolve({ status: 200, body: '"connect_terminate"' });
-  const move = { namespace: 'shop', from: 'a', to: 'b', pod, warnings: [] };
-  const found = await readInPlaceWarnings({ cluster: { send, follow: () => assert.fail() }, podHttp }, [move]);
+  const move = { namespace: 'shop', kind: 'Deployment', name: 'web', from: 'a', to: 'b', pod, warnings: [] };
+  const cluster = { send, follow: () => assert.fail() };
+  const found = await readInPlaceWarnings(cluster, [await checkPod({ cluster, podHttp }, move)]);
   assert.deepEqual(
     found.map(({ code }) => code),
     ['tunnels-stay-open', 'move-scales'],

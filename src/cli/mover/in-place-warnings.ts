@@ -1,34 +1,39 @@
-// The warnings of `fairway move`, for the workloads that the mover's dry run would move in place.
+// The warnings of `fairway move`, for the workloads that the mover moves in place.
 
 import { ProxyQuestions } from '../../apps/mover/ask-proxy.ts';
 import { readAutoscalerWarnings } from '../../apps/mover/autoscalers.ts';
+import type { InPlace } from '../../apps/mover/move-warnings.ts';
 import { type Access, PodClient } from '../../apps/mover/pod-client.ts';
 import { skipIfTransient } from '../../apps/shared/skipped-check.ts';
-import type { Pending } from '../../core/progress/moves/index.ts';
-import { listenersOf, type Pod } from '../../core/sidecar/handover/index.ts';
+import { type DrainingListeners, listenersOf } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
+import type { Cluster } from '../../ports/cluster.ts';
 import { newSlowClientsReader } from '../shared/change/slow-clients.ts';
 
-export interface InPlace extends Pick<Pending, 'namespace' | 'from' | 'to'> {
-  /** The pod that the dry run has tried. */
-  readonly pod: Pod;
+/** What a dry run keeps of a pod. The whole pods of thousands of workloads would not fit into its memory. */
+export interface CheckedPod {
+  readonly namespace: string;
+  readonly name: string;
+  readonly listeners: readonly DrainingListeners[];
   readonly warnings: readonly Problem[];
 }
 
-/** A warning that applies to several namespaces is returned once. */
-export async function readInPlaceWarnings(access: Access, all: readonly InPlace[]): Promise<readonly Problem[]> {
-  const { cluster } = access;
+export async function checkPod(access: Access, { namespace, from, to, pod, warnings }: InPlace): Promise<CheckedPod> {
+  const { name } = pod.metadata;
+  const proxy = new ProxyQuestions(new PodClient(access, { namespace, name }), pod);
+  // The edit may not have reached Krispr yet, so new pods may still get the old revision.
+  const own = warnings.filter(({ code }) => code !== 'move-undone');
+  const listeners = [from, to].flatMap((each) => listenersOf(pod, each));
+  return { namespace, name, listeners, warnings: [...own, ...(await proxy.readTunnelWarnings(namespace))] };
+}
+
+/** Adds the warnings about the pods' namespaces. A warning that applies to several namespaces is returned once. */
+export async function readInPlaceWarnings(cluster: Cluster, all: readonly CheckedPod[]): Promise<readonly Problem[]> {
   const readSlowClients = newSlowClientsReader(cluster);
-  // The edit of a dry run may not have reached Krispr yet, so new pods may still get the old revision.
-  const problems = all.flatMap(({ warnings }) => warnings).filter(({ code }) => code !== 'move-undone');
-  for (const { namespace, pod } of all) {
-    const proxy = new ProxyQuestions(new PodClient(access, { namespace, name: pod.metadata.name }), pod);
-    problems.push(...(await proxy.readTunnelWarnings(namespace)));
-  }
-  for (const [namespace, moves] of Map.groupBy(all, (each) => each.namespace)) {
-    const names = moves.map(({ pod }) => pod.metadata.name);
-    const listeners = moves.flatMap(({ pod, from, to }) => [from, to].flatMap((each) => listenersOf(pod, each)));
+  const problems = all.flatMap(({ warnings }) => warnings);
+  for (const [namespace, pods] of Map.groupBy(all, (each) => each.namespace)) {
+    const [names, listeners] = [pods.map(({ name }) => name), pods.flatMap((each) => each.listeners)];
     problems.push(...(await readAutoscalerWarnings(cluster, namespace, names).catch(skipIfTransient)));
     problems.push(...(await readSlowClients(namespace, listeners)));
   }

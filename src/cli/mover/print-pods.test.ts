@@ -48,12 +48,13 @@ async function printOne(reason: string, ways: readonly string[]): Promise<string
   return (await printBoth(reason, ways)).output;
 }
 
-async function printBoth(reason: string, ways: readonly string[]) {
+/** @param pods the name of a pod for each workload. Only `old` exists. */
+async function printBoth(reason: string, ways: readonly string[], pods = ['old']) {
   const { pod, context } = replaceable(injected('a', '1.25.2'));
   const send = async (request: ClusterRequest) => {
     if (request.path.endsWith('/pods/old'))
       return { status: 200, body: { ...injectedPod('a'), metadata: pod.metadata } };
-    if (request.path.includes('/meshes')) return { status: 404, body: {} };
+    if (/\/meshes|\/pods\/gone$/.test(request.path)) return { status: 404, body: {} };
     if (/\/(?:configmaps|mutatingwebhookconfigurations|envoyfilters)\b/.test(request.path))
       return { status: 200, body: { items: [] } };
     const skipsKrispr = /"istio.io\/rev":"b".*moved-proxy/.test(JSON.stringify(request.body ?? ''));
@@ -67,7 +68,7 @@ async function printBoth(reason: string, ways: readonly string[]) {
     podHttp: () => Promise.resolve({ status: 503, body: '' }),
     readMetrics: () => Promise.resolve(new Map()),
     readRules: () => ({ fleet: { ...defaultFleet, mover: { ...defaultFleet.mover, ways } } }),
-    readPending: () => Promise.resolve([{ ...move, pods: new Map([['old', 'old']]) }]),
+    readPending: async () => pods.map((name, i) => ({ ...move, name: `web${100 + i}`, pods: new Map([[name, name]]) })),
   };
   let [output, warnings] = ['', ''];
   const stderr = { write: (text: string) => (warnings += text) };
@@ -81,6 +82,12 @@ test('the dry run warns of what a move in place can cut, but not of an edit that
   assert.deepEqual(await codesOf('in-place'), ['[requests-uncounted]', '[downloads-cut]']);
   assert.deepEqual(await codesOf('replace', 'in-place'), await codesOf('in-place'));
   assert.equal(await codesOf('replace'), null);
+});
+
+test('the dry run checks all workloads, and after the first 50 shows only those with a remark', async () => {
+  const { output } = await printBoth('upgrade', ['in-place'], [...Array(60).fill('old'), 'gone']);
+  assert.equal(output.match(/ in-place$/gm)?.length, 50);
+  assert.match(output, /web160 .* none: it has ended\nand 10 more, which can move\n$/);
 });
 
 for (const [reason, ways, expected] of [

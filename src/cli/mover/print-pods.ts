@@ -1,5 +1,6 @@
 // What `fairway mover serve --dry-run` prints about pods: when each workload would begin to move, and in which way.
 
+import type { InPlace } from '../../apps/mover/move-warnings.ts';
 import { sendTo } from '../../apps/mover/pod-client.ts';
 import { chooseWay, type WayContext } from '../../apps/mover/pods/choose-way.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
@@ -13,12 +14,14 @@ import { dropsHbone, type Pod, proxyName } from '../../core/sidecar/handover/ind
 import { TransientError } from '../../core/std/errors.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { replacedKey } from '../../core/workload/index.ts';
+import { inBatches } from '../shared/in-batches.ts';
 import type { Io } from '../shared/io.ts';
 import { table, writeLine, writeProblems } from '../shared/print.ts';
-import { type InPlace, readInPlaceWarnings } from './in-place-warnings.ts';
+import { showProgress } from '../shared/progress-line.ts';
+import { checkPod, readInPlaceWarnings } from './in-place-warnings.ts';
 
-/** Each row takes server-side dry runs. */
-const mostRows = 50;
+/** Further workloads are shown only if their way has a remark. */
+const plainRows = 50;
 
 /** Returns the pods that have to move. */
 export async function printPods(
@@ -46,22 +49,32 @@ async function printMoves(context: WayContext, rules: MoveRules, moves: readonly
   if (moves.length === 0) return writeLine(io.stdout, 'No pod has to move.');
   const pods = moves.reduce((sum, { pending }) => sum + pending.pods.size, 0);
   const obstacle = rules.isPaused ? ' The Mesh is paused.' : pace === 'off' ? ' mover.pace of fairway.yml is off.' : '';
-  const rows = [['FROM (UTC)', 'WORKLOAD', 'PODS', 'REVISION', 'WAY']];
-  const inPlace: InPlace[] = [];
-  for (const { pending, atMs, failure } of moves.slice(0, mostRows)) {
-    const time = Number.isFinite(atMs) ? new Date(atMs).toISOString().slice(0, 16).replace('T', ' ') : 'stopped';
-    const route = pending.from === pending.to ? `moving to ${pending.to}` : `${pending.from} → ${pending.to}`;
-    const what = [workloadKey(pending), String(pending.pods.size), route];
-    const way: Described = failure
-      ? { text: `failed: ${failure.message}` }
-      : await wayOf(context, pending, ways).catch(laterIfTransient);
-    rows.push([time, ...what, way.text]);
-    if (way.inPlace !== undefined) inPlace.push({ ...pending, ...way.inPlace });
-  }
+  let count = 0;
+  const all = await inBatches(moves, (move) =>
+    checkRow(context, move, ways).finally(() => showProgress(io, `${++count} of ${moves.length} workloads checked`)),
+  );
+  const inPlace = all.flatMap(({ checked }) => checked ?? []);
+  const warnings = await readInPlaceWarnings(context.cluster, inPlace);
+  showProgress(io, '');
+  const shown = all.filter(({ isPlain }, i) => i < plainRows || !isPlain).map(({ cells }) => cells);
+  const rows = [['FROM (UTC)', 'WORKLOAD', 'PODS', 'REVISION', 'WAY'], ...shown];
   io.stdout.write(`${pluralize(pods, 'pod')} to move.${obstacle}\n\n${table(rows, io.columns)}`);
-  if (moves.length > mostRows) writeLine(io.stdout, `and ${moves.length - mostRows} more, which were not checked`);
-  writeProblems(await readInPlaceWarnings(context, inPlace), io);
+  if (shown.length < all.length) writeLine(io.stdout, `and ${all.length - shown.length} more, which can move`);
+  writeProblems(warnings, io);
   io.exitCode = 1;
+}
+
+async function checkRow(context: WayContext, { pending, atMs, failure }: Row, ways: readonly Way[]) {
+  const time = Number.isFinite(atMs) ? new Date(atMs).toISOString().slice(0, 16).replace('T', ' ') : 'stopped';
+  const route = pending.from === pending.to ? `moving to ${pending.to}` : `${pending.from} → ${pending.to}`;
+  const way: Described = failure
+    ? { text: `failed: ${failure.message}` }
+    : await wayOf(context, pending, ways).catch(laterIfTransient);
+  return {
+    cells: [time, workloadKey(pending), String(pending.pods.size), route, way.text],
+    isPlain: ways.some((each) => each === way.text),
+    checked: way.inPlace && (await checkPod(context, { ...pending, ...way.inPlace })),
+  };
 }
 
 interface Described {

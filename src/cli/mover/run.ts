@@ -24,6 +24,7 @@ import { list, metadataOnly } from '../shared/list-objects.ts';
 import { writeProblems } from '../shared/print.ts';
 import { onStopSignal } from '../shared/stop-signal.ts';
 import { openClouds } from './clouds.ts';
+import { warningLogger } from './log-warnings.ts';
 import { printForecast } from './print.ts';
 import { printPods } from './print-pods.ts';
 import { configMapSource, folderSource, followFiles, withHolds } from './rules.ts';
@@ -117,8 +118,12 @@ async function serve(mover: Mover, flags: MoverFlags, io: Io): Promise<void> {
 }
 
 async function repeatDryRun(server: Server, { interval }: MoverFlags, io: Io): Promise<void> {
-  for (; !server.stop.aborted; await server.sleep(interval))
+  while (!server.stop.aborted) {
+    const beganMs = io.nowMs();
     await printMoves(server, io).catch((err: unknown) => server.log.error({ err }, 'the dry run has failed'));
+    // A dry run of thousands of workloads must not keep the API server and the injectors busy.
+    await server.sleep(Math.max(interval, 10 * (io.nowMs() - beganMs)));
+  }
   io.exitCode = 0;
 }
 
@@ -128,19 +133,15 @@ async function lead(server: Server, { namespace, interval: intervalMs }: MoverFl
   await whileLeader({ ...server, ...elector }, stop, async (signal) => {
     const sleep = (ms: number) => wait(ms, undefined, { signal }).catch(() => {});
     const [send, podHttp] = [fenced(cluster.send, signal), fenced(cluster.podHttp, signal)];
-    const leader = { ...server, sleep, cluster: { ...cluster, send } };
+    const leader = { ...server, sleep, podHttp, cluster: { ...cluster, send } };
     const { machineState, onFound } = machineRecorder();
+    const reports = { instance: hostname(), machineState: cloud && machineState, onUpgrade: warningLogger(leader) };
     metrics.setLeader(true);
     signal.addEventListener('abort', () => metrics.setLeader(false));
     await Promise.all([
-      leadPods(
-        { ...leader, ...podSources(leader), podHttp, instance: hostname(), machineState: cloud && machineState },
-        signal,
-      ),
+      leadPods({ ...leader, ...podSources(leader), ...reports }, signal),
       cloud && leadMachines({ ...leader, ...machineSources(server, cloud), intervalMs, onFound }, signal),
     ]);
-    // A pass that was still running may have set the gauges after the abort.
-    if (!elector.isLeader()) metrics.setLeader(false);
   });
   await elector.release();
 }

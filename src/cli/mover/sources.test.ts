@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultFleet } from '../../core/rollout/fleet/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
-import { type Inputs, machineSources } from './sources.ts';
+import { type Inputs, machineSources, podSources } from './sources.ts';
 
 test('machines get the revision that a revision tag stands for', async () => {
   const inputs = {
@@ -12,4 +12,18 @@ test('machines get the revision that a revision tag stands for', async () => {
   };
   const { targetOf } = await machineSources(inputs as unknown as Inputs, {} as Cloud).readRules();
   assert.deepEqual(['prod', '1-26-0'].map(targetOf), ['1-25-2', '1-26-0']);
+});
+
+test('a hold reads the network policies of its own and of the root namespace, but not those of other tenants', async () => {
+  const selecting = { spec: { podSelector: { matchLabels: { 'istio.io/rev': 'a' } } } };
+  const send = ({ path }: { readonly path: string }) => {
+    const [, namespace] = /^\/apis\/networking.k8s.io\/v1\/namespaces\/(.*)\/networkpolicies/.exec(path) ?? [];
+    const items = namespace === undefined ? [] : [{ metadata: { name: 'x', namespace }, ...selecting }];
+    const isOfAll = !/\/namespaces\/|\/mutatingwebhook/.test(path);
+    return Promise.resolve({ status: isOfAll ? 500 : 200, body: { items } });
+  };
+  const { readSelecting } = podSources({ cluster: { send }, nowMs: () => 0 } as unknown as Inputs);
+  const found = await readSelecting('shop', true);
+  assert.equal(found.map(({ namespace }) => namespace).join(), 'shop,istio-system');
+  await assert.rejects(readSelecting('shop', false), /HTTP 500/);
 });

@@ -67,9 +67,11 @@ export function podSources({ cluster, caches, log, readRules, nowMs }: Inputs): 
 
 /** What the choice of a way reads. */
 function waySources(cluster: Cluster, nowMs: () => number) {
+  const readAll = revisionSelectors(cluster, nowMs);
+  const readForUrgent = revisionSelectors(cluster, nowMs, { skipsTenants: true });
   return {
     readMeshes: sharedRead(() => readMeshConfigMaps(cluster), nowMs),
-    readSelecting: revisionSelectors(cluster, nowMs),
+    readSelecting: (namespace: string, isUrgent: boolean) => (isUrgent ? readForUrgent : readAll)(namespace),
     readMetrics: (namespace: string) => readMetrics(cluster, namespace),
     readStuck: (namespace: string) => readStuckPods(cluster, namespace, nowMs()),
   };

@@ -1,13 +1,10 @@
 // Reads the objects of a cluster that may depend on the revision of pods: those that select pods by labels, and Istio's configuration.
-import { leanSelectingOf } from '../../core/admission/injectors/index.ts';
 import type { Role } from '../../core/admission/install/index.ts';
-import { asObject, objectAt } from '../../core/std/json.ts';
 import {
   configuringTypes,
   discoveryKind,
   globalPolicyTypes,
   type LabelChange,
-  listPath,
   type ObjectType,
   pluginPolicyTypes,
   revisionKey,
@@ -17,9 +14,7 @@ import {
 import type { ApiServer } from '../../ports/cluster.ts';
 import { boundKinds } from './bound-kinds.ts';
 import { readControlPlanes } from './control-planes.ts';
-import { leanMetadata } from './lean-metadata.ts';
-import { isForbidden, listIfServed } from './list-objects.ts';
-import { sendRequest } from './send-request.ts';
+import { type ListOptions, listSelectors, type OnForbidden } from './list-selectors.ts';
 
 const typesOf = (...kinds: readonly string[]): readonly ObjectType[] =>
   [...selectingTypes, ...configuringTypes].filter(([, kind]) => kinds.includes(kind));
@@ -36,6 +31,9 @@ const controllers = [
 const otherPolicies = [...pluginPolicyTypes, ...globalPolicyTypes];
 const skip = (): void => {};
 const exportedTypes = [...boundKinds, ...typesOf('DestinationRule', 'ServiceEntry')];
+/** These can select pods of other namespaces. */
+const peerTypes = [...typesOf('NetworkPolicy', 'Gateway', 'VirtualService'), ...otherPolicies];
+const localPolicies = [...typesOf('NetworkPolicy'), ...pluginPolicyTypes];
 const labelled = `?labelSelector=${encodeURIComponent(revisionKey)}`;
 
 /** The rights to read network policies and Istio's configuration, and to find its control planes. */
@@ -55,9 +53,6 @@ export function configurationRules(): Role['rules'] {
   ];
 }
 
-/** Gets each type that the cluster serves and the account may not list. Without it, such a type is an error. */
-type OnForbidden = (type: ObjectType) => void;
-
 /** In all namespaces. */
 export async function readSelecting(
   cluster: ApiServer,
@@ -66,8 +61,8 @@ export async function readSelecting(
 ): Promise<readonly Selecting[]> {
   const [{ roots, discovery }, ...lists] = await Promise.all([
     readControlPlanes(cluster, label),
-    readTypes(cluster, selectingTypes, { onForbidden }),
-    readTypes(cluster, otherPolicies, { onForbidden: onForbidden ?? skip }),
+    listSelectors(cluster, selectingTypes, { onForbidden }),
+    listSelectors(cluster, otherPolicies, { onForbidden: onForbidden ?? skip }),
     readConfiguration(cluster, { onForbidden }),
   ]);
   return withRoots(unique([...lists.flat(), ...discovery]), roots);
@@ -84,8 +79,8 @@ export async function readSelectingFor(
 ): Promise<readonly Selecting[]> {
   const [shared, ...own] = await Promise.all([
     readShared(),
-    readTypes(cluster, [...selectingTypes, ...controllers], { namespace }),
-    readTypes(cluster, pluginPolicyTypes, { namespace, onForbidden: skip }),
+    listSelectors(cluster, [...selectingTypes, ...controllers], { namespace }),
+    listSelectors(cluster, pluginPolicyTypes, { namespace, onForbidden: skip }),
     readConfiguration(cluster, { namespace }),
   ]);
   return unique([...own.flat(), ...notReadAgain(shared, namespace)]);
@@ -96,7 +91,7 @@ export async function readReadableFor(cluster: ApiServer, namespace: string): Pr
   const options = { namespace, onForbidden: skip };
   const lists = [
     readMeshWide(cluster),
-    readTypes(cluster, [...selectingTypes, ...pluginPolicyTypes, ...controllers], options),
+    listSelectors(cluster, [...selectingTypes, ...pluginPolicyTypes, ...controllers], options),
     readConfiguration(cluster, options),
   ];
   return unique((await Promise.all(lists)).flat());
@@ -121,20 +116,26 @@ export interface MeshWideOptions {
   /** Gets each root namespace whose configuration the account may not read. */
   readonly onUnread?: (root: string) => void;
   readonly isForMachines?: boolean;
+  /** Reads only the root namespaces, so that no tenant's objects can delay the result. */
+  readonly skipsTenants?: boolean;
 }
 
 /** Those that may concern pods of other namespaces than their own. An account for a few namespaces may not read them. */
 export async function readMeshWide(cluster: ApiServer, options: MeshWideOptions = {}): Promise<readonly Selecting[]> {
-  const { onUnread, isForMachines } = options;
+  const { onUnread, isForMachines, skipsTenants = false } = options;
   const { roots, discovery } = await readControlPlanes(cluster, isForMachines === true ? 'kept' : 'replaced');
   // After any other error, a pod could lose a policy of the whole mesh unnoticed.
   const onForbidden = skip;
   const lists = [
-    readTypes(cluster, exportedTypes, { query: labelled, onForbidden }),
-    readTypes(cluster, [...typesOf('NetworkPolicy', 'Gateway', 'VirtualService'), ...otherPolicies], { onForbidden }),
+    ...(skipsTenants
+      ? roots.map((namespace) => listSelectors(cluster, localPolicies, { namespace, onForbidden }))
+      : [
+          listSelectors(cluster, exportedTypes, { query: labelled, onForbidden }),
+          listSelectors(cluster, peerTypes, { onForbidden }),
+        ]),
     ...roots.flatMap((namespace) => [
-      readTypes(cluster, configuringTypes, { namespace, onForbidden: () => onUnread?.(namespace) }),
-      readTypes(cluster, boundKinds, { namespace, query: labelled, onForbidden }),
+      listSelectors(cluster, configuringTypes, { namespace, onForbidden: () => onUnread?.(namespace) }),
+      listSelectors(cluster, boundKinds, { namespace, query: labelled, onForbidden }),
     ]),
   ];
   return withRoots([...(await Promise.all(lists)).flat(), ...discovery], roots);
@@ -149,52 +150,10 @@ function unique(objects: readonly Selecting[]): readonly Selecting[] {
   return [...new Map(objects.map((object) => [keyOf(object), object])).values()];
 }
 
-interface ListOptions {
-  readonly namespace?: string;
-  readonly query?: string;
-  readonly onForbidden?: OnForbidden | undefined;
-}
-
 async function readConfiguration(cluster: ApiServer, options: ListOptions): Promise<readonly Selecting[]> {
   const lists = [
-    readTypes(cluster, configuringTypes, options),
-    readTypes(cluster, boundKinds, { ...options, query: labelled }),
+    listSelectors(cluster, configuringTypes, options),
+    listSelectors(cluster, boundKinds, { ...options, query: labelled }),
   ];
   return (await Promise.all(lists)).flat();
-}
-
-/** Keeps only the selectors that depend on the revision. */
-async function readTypes(
-  cluster: ApiServer,
-  types: readonly ObjectType[],
-  { namespace, query = '', onForbidden }: ListOptions,
-): Promise<readonly Selecting[]> {
-  const lists = types.map(async (type) => {
-    const [apiVersion, kind] = type;
-    const path = listPath(type, namespace) + query;
-    const keep = (item: unknown): readonly Selecting[] => {
-      const metadata = leanMetadata(objectAt(asObject(item), 'metadata'));
-      return leanSelectingOf({ ...asObject(item), apiVersion, kind, metadata });
-    };
-    try {
-      return ((await listIfServed(cluster, path, undefined, keep)) ?? []).flat();
-    } catch (error) {
-      if (!isForbidden(error)) throw error;
-      if (await isUnserved(cluster, type)) return [];
-      if (onForbidden === undefined) throw error;
-      onForbidden(type);
-      return [];
-    }
-  });
-  return (await Promise.all(lists)).flat();
-}
-
-/** RBAC also forbids types that the cluster does not serve. By default, every account may read which ones it serves. */
-async function isUnserved(cluster: ApiServer, type: ObjectType): Promise<boolean> {
-  const [, , plural] = type;
-  const path = listPath(type).slice(0, -`/${plural}`.length);
-  const { status, body } = await sendRequest(cluster, { method: 'GET', path });
-  if (status !== 200) return status === 404;
-  const { resources } = asObject(body);
-  return Array.isArray(resources) && !resources.some((each) => asObject(each)['name'] === plural);
 }

@@ -9,6 +9,7 @@ import { leadMachines } from './serve.ts';
 /** The samples of the mover's own metrics after one pass. */
 async function metricsAfter(list: Cloud['list']): Promise<string> {
   const [metrics, leadership] = [createMoverMetrics(), new AbortController()];
+  metrics.setLeader(true);
   const readRules = () => {
     leadership.abort();
     return Promise.resolve({ targetOf: () => '1-2', slotOf: slots(''), mover: defaultMover });

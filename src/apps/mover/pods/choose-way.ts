@@ -25,7 +25,8 @@ export interface WayContext extends Access, MeshSource {
   readonly nowMs: () => number;
   /** The way back asks no injector, but it needs the control plane. */
   readonly isServed: (revision: string) => boolean;
-  readonly readSelecting: (namespace: string) => Promise<Wanted['selecting']>;
+  /** For an urgent move, it may leave out the objects of other tenants. */
+  readonly readSelecting: (namespace: string, isUrgent: boolean) => Promise<Wanted['selecting']>;
   readonly readMetrics: (namespace: string) => Promise<Wanted['metrics']>;
   readonly readStuck?: (namespace: string) => Promise<Wanted['stuck']>;
 }
@@ -185,10 +186,10 @@ function goesBack(pod: Pod, { to, isUrgent, isForward }: Request): boolean {
 
 async function selectingFor(
   { readSelecting }: WayContext,
-  { namespace, isUrgent }: Request,
+  { namespace, isUrgent = false }: Request,
 ): Promise<Wanted['selecting']> {
-  const all = await readSelecting(namespace);
-  return isUrgent === true ? withoutForeign(all, namespace) : all;
+  const all = await readSelecting(namespace, isUrgent);
+  return isUrgent ? withoutForeign(all, namespace) : all;
 }
 
 export function refused(

@@ -170,8 +170,9 @@ class Leader {
     const progress = isStale ? undefined : this.#measured?.progress;
     const text = JSON.stringify([progress, isStale, this.#saved(schedule, 0), generation, uid]);
     if (text === this.#published.text && passedMs - this.#published.atMs < heartbeatMs) return;
-    const state = { mover: this.#saved(schedule, passedMs), generation, previous: isStale ? undefined : mesh.status };
-    if (progress === undefined) await writeMoverState(cluster, state);
+    const state = { mover: this.#saved(schedule, passedMs), generation, previous: mesh.status };
+    const keepsProgress = !isStale && mesh.status !== undefined;
+    if (progress === undefined) await writeMoverState(cluster, { ...state, keepsProgress });
     else {
       const pass = { ...state, progress, isPaused: isMeshPaused(mesh), nowMs: passedMs };
       await writeStatus(cluster, pass);

@@ -32,18 +32,23 @@ export async function writeStatus(cluster: Cluster, input: MeshStatusInput): Pro
   try {
     await patchStatus(cluster, { '/status': meshStatus(input) });
   } catch (error) {
-    await writeMoverState(cluster, input);
+    await writeMoverState(cluster, { ...input, keepsProgress: input.previous !== undefined });
     throw error;
   }
 }
 
-/** Writes only what the next leader and Krispr need. Without `previous`, it removes all other fields. */
+interface StateInput extends Pick<MeshStatusInput, 'mover' | 'generation'> {
+  /** False removes all other fields of the status. True fails if the Mesh has no status yet. */
+  readonly keepsProgress: boolean;
+}
+
+/** Writes only what the next leader and Krispr need. */
 export async function writeMoverState(
   cluster: Cluster,
-  { mover, generation, previous }: Pick<MeshStatusInput, 'mover' | 'generation' | 'previous'>,
+  { mover, generation, keepsProgress }: StateInput,
 ): Promise<void> {
   const fields = { '/status/mover': mover, '/status/observedGeneration': generation };
-  await patchStatus(cluster, previous === undefined ? { '/status': {}, ...fields } : fields);
+  await patchStatus(cluster, keepsProgress ? fields : { '/status': {}, ...fields });
 }
 
 async function patchStatus(cluster: Cluster, values: object): Promise<void> {

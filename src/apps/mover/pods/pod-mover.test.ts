@@ -6,11 +6,12 @@ import { type Pod, recordOf } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
 import { revisionKey } from '../../../core/workload/index.ts';
 import type { ClusterRequest } from '../../../ports/cluster.ts';
+import type { UpgradeListener } from '../move-warnings.ts';
 import type { Faults } from '../testing/faults.ts';
 import { SimulatedPod } from '../testing/simulated-pod.ts';
 import { PodMover } from './pod-mover.ts';
 
-function moverOfPod(faults: Faults) {
+function moverOfPod(faults: Faults, listener: UpgradeListener = {}) {
   const pod = new SimulatedPod(faults);
   const context = pod.context();
   const rights = { mayPatch: true, hasInjector: true, oldImage: 'proxyv2:old' };
@@ -25,6 +26,7 @@ function moverOfPod(faults: Faults) {
   };
   const mover = new PodMover({
     ...context,
+    ...listener,
     cluster: { ...context.cluster, send },
     isServed: () => true,
     readMeshes: async () => [],
@@ -68,6 +70,17 @@ for (const [what, changes, expected] of [
     const { pod, move } = await stoppedUpgrade();
     const { kind } = await move({ reason: 'interrupted', ...changes });
     assert.deepEqual([kind, recordOf(pod)?.revision, pod.open], ['moved', expected, [15000]]);
+  });
+
+for (const [reason, expected] of [
+  ['upgrade', ['move-undone', 'requests-uncounted']],
+  ['held', []],
+] as const)
+  test(`a move with the reason ${reason} reports the warnings [${expected}]`, async () => {
+    const codes: string[] = [];
+    const { move } = moverOfPod({}, { onUpgrade: ({ warnings }) => codes.push(...warnings.map(({ code }) => code)) });
+    assert.equal((await move({ to: 'new', reason })).kind, 'moved');
+    assert.deepEqual(codes, expected);
   });
 
 test('the result names the revision of an earlier move that was finished first', async () => {

@@ -15,6 +15,7 @@ import { UsageError } from '../../../core/std/errors.ts';
 import { moverKey, proxyRevision, replacedKey, revisionName } from '../../../core/workload/index.ts';
 import type { DefectKind, MoveContext, Outcome, PodMove } from '../move-context.ts';
 import { movePod } from '../move-pod.ts';
+import type { UpgradeListener } from '../move-warnings.ts';
 import { PodClient } from '../pod-client.ts';
 import { ProvenProxies } from '../proven-proxies.ts';
 import { withWayOut } from '../refusals.ts';
@@ -26,7 +27,7 @@ import { failed, gone, resultOf, withRevision } from './result.ts';
 import { type Failure, hasSecondWay, SecondWay } from './second-way.ts';
 import { SharedGates } from './shared-gates.ts';
 
-export type PodMoverContext = WayContext & Pick<MoveContext, 'sleep'>;
+export type PodMoverContext = WayContext & Pick<MoveContext, 'sleep'> & UpgradeListener;
 
 interface MoveOptions extends Pick<FleetMover, 'ways' | 'connectionsMs'>, Pick<MoveContext, 'onDefect'> {
   /** Called with true while the move waits for connections to end, or for a pod that is not ready. False: no other pod of the workload may begin. */
@@ -96,6 +97,7 @@ export class PodMover {
     const choice = await chooseWay(options.context, pod, { ...move, ways, isUrgent: isUrgent(move) });
     if (choice.kind === 'replace') return await moveByReplacing(move, move.to, options);
     if (choice.kind !== 'in-place') return choice;
+    if (!isUrgent(move)) options.context.onUpgrade?.({ ...move, pod, warnings: choice.warnings });
     const defects = new Set<DefectKind>();
     const onDefect = (kind: DefectKind): void => void defects.add(kind);
     const result = await this.#inPlaceOrFirst(client, choice.move, { ...options, onDefect });

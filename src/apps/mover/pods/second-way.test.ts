@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { Move, MoveResult } from '../../../core/progress/moves/index.ts';
 import type { ClusterRequest } from '../../../ports/cluster.ts';
 import { injected, replaceable } from '../testing/replaceable.ts';
+import { NoRoomError } from './large-objects.ts';
 import { failed } from './result.ts';
 import { SecondWay } from './second-way.ts';
 
@@ -47,4 +48,11 @@ test('a failure is forgotten when its workload no longer moves to that revision'
   assert.equal(way.earlierFailure(move), failure);
   way.keepOnly([{ ...move, to: 'c' }]);
   assert.equal(way.earlierFailure(move), undefined);
+});
+
+test('a replacement that has to wait for memory is not a refusal', async () => {
+  const { pod, context } = replaceable(injected('b', '1.26.0'));
+  const cluster = { ...context.cluster, send: () => Promise.reject(new NoRoomError('wait')) };
+  const replacing = { context: { ...context, cluster }, replace: async () => moved };
+  await assert.rejects(new SecondWay().run(pod, move, failure, replacing), NoRoomError);
 });

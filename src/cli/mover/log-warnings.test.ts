@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
+import { warningLogger } from './log-warnings.ts';
+
+const warnings = [{ code: 'settings-stay', severity: 'warning', message: 'A stays' }] as const;
+const move = {
+  namespace: 'shop',
+  kind: 'Deployment',
+  name: 'web',
+  from: 'a',
+  to: 'b',
+  pod: injectedPod('a'),
+  warnings,
+};
+
+function logger(send: () => Promise<object>, nowMs = () => 0) {
+  const lines: string[] = [];
+  const warn = ({ workload }: { readonly workload: string }, message: string) => lines.push(`${workload}: ${message}`);
+  const context = { cluster: { send }, log: { warn }, nowMs };
+  return { lines, logWarnings: warningLogger(context as unknown as Parameters<typeof warningLogger>[0]) };
+}
+
+test('the warnings of a workload are logged once in an hour', async () => {
+  let nowMs = 0;
+  const { lines, logWarnings } = logger(
+    () => Promise.resolve({ status: 403, body: {} }),
+    () => nowMs,
+  );
+  for (const name of ['web', 'web', 'cart']) await logWarnings({ ...move, name });
+  assert.deepEqual(lines, ['shop/Deployment/web: A stays', 'shop/Deployment/cart: A stays']);
+  nowMs = 3_600_000;
+  await logWarnings(move);
+  assert.equal(lines.length, 3);
+});
+
+test('a failed read is logged, and does not end the mover', async () => {
+  const { lines, logWarnings } = logger(() => Promise.reject(new Error('this replica is no longer the leader')));
+  await logWarnings(move);
+  assert.deepEqual(lines, ['shop/Deployment/web: cannot read the warnings of a move']);
+});
