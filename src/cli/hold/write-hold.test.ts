@@ -31,3 +31,9 @@ for (const [what, statuses, expected] of [
     const result = await written.then(() => 'done', String);
     assert.match([...requests, result].join(' '), expected);
   });
+
+test('a hold is not written into a ConfigMap that is being deleted', async () => {
+  const earlier = { stored: { metadata: { deletionTimestamp: '1970-01-01T00:00:00Z' } }, isActive: false };
+  const written = writeHold({ send: () => assert.fail() }, hold, earlier, () => Promise.resolve());
+  await assert.rejects(written, /shop\/fairway-hold of an earlier hold is being deleted/);
+});

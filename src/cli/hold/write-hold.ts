@@ -2,7 +2,7 @@
 import { type Hold, holdConfigMap, holdName, latestEndMs } from '../../core/rollout/hold/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
-import { asObject, type JsonObject, textAt } from '../../core/std/json.ts';
+import { asObject, type JsonObject, objectAt, textAt } from '../../core/std/json.ts';
 import type { ApiServer, ClusterRequest } from '../../ports/cluster.ts';
 import { sendRequest } from '../shared/send-request.ts';
 
@@ -17,6 +17,10 @@ type Sleep = (ms: number) => Promise<void>;
 /** A ConfigMap that is too old for the new end is recreated. */
 export async function writeHold(cluster: ApiServer, hold: Hold, { stored, isActive }: Earlier, sleep: Sleep) {
   const create = { method: 'POST', path: configMapsPath(hold.namespace), body: holdConfigMap(hold) } as const;
+  if (textAt(objectAt(asObject(stored), 'metadata'), 'deletionTimestamp') !== undefined)
+    throw new TransientError(`the ConfigMap ${hold.namespace}/${holdName} of an earlier hold is being deleted`, {
+      hint: 'try again when it is gone; if it stays, remove its finalizers',
+    });
   if (stored === undefined) {
     await send(cluster, create);
   } else if (hold.untilMs <= latestEndMs(stored)) {
