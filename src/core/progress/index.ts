@@ -18,7 +18,7 @@ export {
   meshResource,
   newMesh,
 } from './mesh-definition.ts';
-export { type MeshStatusInput, meshStatus } from './mesh-status.ts';
+export { type MeshStatusInput, type MoverStatusInput, meshStatus, moverStatus } from './mesh-status.ts';
 export {
   endsWithMove,
   failureCounter,

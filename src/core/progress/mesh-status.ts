@@ -20,15 +20,25 @@ export interface MeshStatusInput {
 
 /** It must replace the whole status, because a merge patch would keep old revisions and dates. `mover` is never cut. */
 export function meshStatus(input: MeshStatusInput): MeshStatus {
-  const { progress, mover, isPaused, generation: observedGeneration, previous, nowMs } = input;
-  const summary = summarize(progress);
-  const findings = [complete(progress, summary), onTime(progress), paused(isPaused), degraded(mover)];
-  const conditions = findings.map((finding) => {
-    const same = previous?.conditions?.find(({ type, status }) => type === finding.type && status === finding.status);
-    const lastTransitionTime = same?.lastTransitionTime ?? new Date(nowMs).toISOString();
-    return { ...finding, observedGeneration, lastTransitionTime };
-  });
-  return { ...cutToFit(progress), summary, mover, observedGeneration, conditions };
+  const summary = summarize(input.progress);
+  const ofProgress = [complete(input.progress, summary), onTime(input.progress)].map((each) => condition(each, input));
+  return { ...cutToFit(input.progress), summary, ...moverStatus(input, ofProgress) };
+}
+
+export type MoverStatusInput = Omit<MeshStatusInput, 'progress'>;
+type Conditions = MeshStatus['conditions'];
+
+/** The fields that need no progress. The conditions about the progress are taken from `others`. */
+export function moverStatus(input: MoverStatusInput, others: Conditions) {
+  const own = [paused(input.isPaused), degraded(input.mover)].map((each) => condition(each, input));
+  const kept = others.filter(({ type }) => own.every((each) => each.type !== type));
+  return { mover: input.mover, observedGeneration: input.generation, conditions: [...kept, ...own] };
+}
+
+function condition(finding: Finding, { previous, generation, nowMs }: MoverStatusInput): Conditions[number] {
+  const same = previous?.conditions?.find(({ type, status }) => type === finding.type && status === finding.status);
+  const lastTransitionTime = same?.lastTransitionTime ?? new Date(nowMs).toISOString();
+  return { ...finding, observedGeneration: generation, lastTransitionTime };
 }
 
 function summarize(progress: Progress): MeshStatus['summary'] {
@@ -46,7 +56,7 @@ function sum<K extends string>(items: readonly Readonly<Record<K, number>>[], ke
   return items.reduce((total, item) => total + item[key], 0);
 }
 
-type Finding = Pick<MeshStatus['conditions'][number], 'type' | 'status' | 'reason' | 'message'>;
+type Finding = Pick<Conditions[number], 'type' | 'status' | 'reason' | 'message'>;
 
 function complete({ state }: Progress, { moved }: MeshStatus['summary']): Finding {
   const common = { type: 'Complete', message: `${moved} proxies have their revision` };

@@ -84,14 +84,17 @@ test('an unexpected error that lasts is written to the status', async () => {
 test("the mover's state is written although the progress cannot be read", async () => {
   const readProgress = () => Promise.reject(new Error('the conversion webhook is down'));
   const { written } = await lead({ uids: ['a', 'a', 'a', 'a'], readProgress });
-  assert.partialDeepStrictEqual(written, [{ path: '/status/mover', value: { stops } }]);
+  assert.partialDeepStrictEqual(written, [
+    { path: '/status/mover', value: { stops } },
+    { path: '/status/conditions', value: [{ type: 'Paused' }, { type: 'Degraded', status: 'True' }] },
+  ]);
 });
 
 for (const [passes, isRemoved] of [
   [25, false],
   [60, true],
 ] as const)
-  test(`after readings have failed for ${passes} passes, the progress is removed: ${isRemoved}`, async () => {
+  test(`after readings have failed for ${passes} passes, the progress ${isRemoved ? 'is removed' : 'stays'}`, async () => {
     let reads = 0;
     const readProgress = () => (reads++ === 0 ? Promise.resolve(progress) : Promise.reject(new Error('down')));
     const { written } = await lead({ uids: Array<string>(passes).fill('a'), readProgress });

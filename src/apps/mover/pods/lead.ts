@@ -170,13 +170,12 @@ class Leader {
     const progress = isStale ? undefined : this.#measured?.progress;
     const text = JSON.stringify([progress, isStale, this.#saved(schedule, 0), generation, uid]);
     if (text === this.#published.text && passedMs - this.#published.atMs < heartbeatMs) return;
-    const state = { mover: this.#saved(schedule, passedMs), generation, previous: mesh.status };
-    const keepsProgress = !isStale && mesh.status !== undefined;
-    if (progress === undefined) await writeMoverState(cluster, { ...state, keepsProgress });
+    const mover = this.#saved(schedule, passedMs);
+    const state = { mover, generation, previous: mesh.status, isPaused: isMeshPaused(mesh), nowMs: passedMs };
+    if (progress === undefined) await writeMoverState(cluster, state, isStale ? 'remove' : 'keep');
     else {
-      const pass = { ...state, progress, isPaused: isMeshPaused(mesh), nowMs: passedMs };
-      await writeStatus(cluster, pass);
-      metrics.observe(pass);
+      await writeStatus(cluster, { ...state, progress });
+      metrics.observe({ ...state, progress });
     }
     this.#published = { text, atMs: passedMs };
   }

@@ -2,9 +2,11 @@
 import {
   type Mesh,
   type MeshStatusInput,
+  type MoverStatusInput,
   meshPath,
   meshResource,
   meshStatus,
+  moverStatus,
   newMesh,
 } from '../../../core/progress/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
@@ -32,23 +34,17 @@ export async function writeStatus(cluster: Cluster, input: MeshStatusInput): Pro
   try {
     await patchStatus(cluster, { '/status': meshStatus(input) });
   } catch (error) {
-    await writeMoverState(cluster, { ...input, keepsProgress: input.previous !== undefined });
+    await writeMoverState(cluster, input, 'keep');
     throw error;
   }
 }
 
-interface StateInput extends Pick<MeshStatusInput, 'mover' | 'generation'> {
-  /** False removes all other fields of the status. True fails if the Mesh has no status yet. */
-  readonly keepsProgress: boolean;
-}
-
-/** Writes only what the next leader and Krispr need. */
-export async function writeMoverState(
-  cluster: Cluster,
-  { mover, generation, keepsProgress }: StateInput,
-): Promise<void> {
-  const fields = { '/status/mover': mover, '/status/observedGeneration': generation };
-  await patchStatus(cluster, keepsProgress ? fields : { '/status': {}, ...fields });
+/** Writes only the fields that need no progress, which include what the next leader and Krispr need. */
+export async function writeMoverState(cluster: Cluster, input: MoverStatusInput, progress: 'keep' | 'remove') {
+  const kept = progress === 'keep' ? input.previous : undefined;
+  const fields = Object.entries(moverStatus(input, kept?.conditions ?? []));
+  const values = Object.fromEntries(fields.map(([key, value]) => [`/status/${key}`, value]));
+  await patchStatus(cluster, kept === undefined ? { '/status': {}, ...values } : values);
 }
 
 async function patchStatus(cluster: Cluster, values: object): Promise<void> {
