@@ -22,15 +22,16 @@ export interface CheckedPod {
 export async function checkPod(access: Access, { namespace, from, to, pod, warnings }: InPlace): Promise<CheckedPod> {
   const { name } = pod.metadata;
   const proxy = new ProxyQuestions(new PodClient(access, { namespace, name }), pod);
-  // The edit may not have reached Krispr yet, so new pods may still get the old revision.
-  const own = warnings.filter(({ code }) => code !== 'move-undone');
   const listeners = [from, to].flatMap((each) => listenersOf(pod, each));
-  return { namespace, name, listeners, warnings: [...own, ...(await proxy.readTunnelWarnings(namespace))] };
+  return { namespace, name, listeners, warnings: [...warnings, ...(await proxy.readTunnelWarnings(namespace))] };
 }
 
 /** Adds the warnings about the pods' namespaces. A warning that applies to several namespaces is returned once. */
-export async function readInPlaceWarnings(cluster: Cluster, all: readonly CheckedPod[]): Promise<readonly Problem[]> {
-  const readSlowClients = newSlowClientsReader(cluster);
+export async function readInPlaceWarnings(
+  cluster: Cluster,
+  all: readonly CheckedPod[],
+  readSlowClients = newSlowClientsReader(cluster),
+): Promise<readonly Problem[]> {
   const problems = all.flatMap(({ warnings }) => warnings);
   for (const [namespace, pods] of Map.groupBy(all, (each) => each.namespace)) {
     const [names, listeners] = [pods.map(({ name }) => name), pods.flatMap((each) => each.listeners)];

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { warningLogger } from './log-warnings.ts';
 
-const warnings = [{ code: 'settings-stay', severity: 'warning', message: 'A stays' }] as const;
+const warnings = [{ code: 'move-undone', severity: 'warning', message: 'it is undone' }] as const;
 const move = {
   namespace: 'shop',
   kind: 'Deployment',
@@ -28,14 +28,17 @@ test('the warnings of a workload are logged once in an hour', async () => {
     () => nowMs,
   );
   for (const name of ['web', 'web', 'cart']) await logWarnings({ ...move, name });
-  assert.deepEqual(lines, ['shop/Deployment/web: A stays', 'shop/Deployment/cart: A stays']);
+  assert.deepEqual(lines, ['shop/Deployment/web: it is undone', 'shop/Deployment/cart: it is undone']);
   nowMs = 3_600_000;
   await logWarnings(move);
   assert.equal(lines.length, 3);
 });
 
-test('a failed read is logged, and does not end the mover', async () => {
+test('after a failed read, the known warnings are still logged', async () => {
   const { lines, logWarnings } = logger(() => Promise.reject(new Error('this replica is no longer the leader')));
   await logWarnings(move);
-  assert.deepEqual(lines, ['shop/Deployment/web: cannot read the warnings of a move']);
+  assert.deepEqual(lines, [
+    'shop/Deployment/web: cannot read all warnings of a move',
+    'shop/Deployment/web: it is undone',
+  ]);
 });

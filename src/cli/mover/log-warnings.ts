@@ -1,9 +1,10 @@
-// Writes the warnings of a dry run to the log of the running mover.
+// Logs the warnings of an upgrade in place.
 
 import type { InPlace } from '../../apps/mover/move-warnings.ts';
 import type { Access } from '../../apps/mover/pod-client.ts';
 import { workloadKey } from '../../core/rollout/inventory/index.ts';
 import type { Log } from '../../ports/log.ts';
+import { newSlowClientsReader } from '../shared/change/slow-clients.ts';
 import { checkPod, readInPlaceWarnings } from './in-place-warnings.ts';
 
 const forgetMs = 3_600_000;
@@ -11,18 +12,20 @@ const forgetMs = 3_600_000;
 /** The function checks one pod of each workload in an hour. It never rejects. */
 export function warningLogger(context: Access & { readonly log: Log; readonly nowMs: () => number }) {
   const { cluster, log, nowMs } = context;
-  let checked = { keys: new Set<string>(), sinceMs: nowMs() };
+  const newHour = () => ({ sinceMs: nowMs(), keys: new Set<string>(), readSlowClients: newSlowClientsReader(cluster) });
+  let hour = newHour();
+  const read = async (move: InPlace) =>
+    await readInPlaceWarnings(cluster, [await checkPod(context, move)], hour.readSlowClients);
   return async (move: InPlace): Promise<void> => {
-    if (nowMs() - checked.sinceMs >= forgetMs) checked = { keys: new Set(), sinceMs: nowMs() };
+    if (nowMs() - hour.sinceMs >= forgetMs) hour = newHour();
     const fields = { workload: workloadKey(move), to: move.to };
     const key = JSON.stringify(fields);
-    if (checked.keys.has(key)) return;
-    checked.keys.add(key);
-    try {
-      for (const { code, message, hint } of await readInPlaceWarnings(cluster, [await checkPod(context, move)]))
-        log.warn({ ...fields, code, hint }, message);
-    } catch (error) {
-      log.warn({ ...fields, error: String(error) }, 'cannot read the warnings of a move');
-    }
+    if (hour.keys.has(key)) return;
+    hour.keys.add(key);
+    const warnings = await read(move).catch((error: unknown) => {
+      log.warn({ ...fields, error: String(error) }, 'cannot read all warnings of a move');
+      return move.warnings;
+    });
+    for (const { code, message, hint } of warnings) log.warn({ ...fields, code, hint }, message);
   };
 }

@@ -12,17 +12,17 @@ test('a failed read affects only the row of its workload', async () => {
   const send = ({ path }: ClusterRequest) =>
     path.includes('/tenant/')
       ? Promise.reject(new TransientError('too large'))
-      : Promise.resolve({ status: 404, body: {} });
+      : Promise.resolve({ status: path.includes('/zoo/') ? 403 : 404, body: { message: 'denied' } });
   const move = { kind: 'Pod', name: 'p', pods: new Map([['u', 'p']]), from: 'a', to: 'b', reason: 'held' };
   const context = {
     cluster: { send },
     readRules: () => ({ fleet: defaultFleet }),
-    readPending: () => Promise.resolve(['tenant', 'web'].map((namespace) => ({ namespace, ...move }))),
+    readPending: () => Promise.resolve(['tenant', 'web', 'zoo'].map((namespace) => ({ namespace, ...move }))),
   };
   let output = '';
   const io = { nowMs: () => 0, stdout: { write: (text: string) => (output += text) } };
   await printPods(context as unknown as Parameters<typeof printPods>[0], io as unknown as Io);
-  assert.match(output, /tenant\/Pod\/p .* later: too large\n.*web\/Pod\/p .* none: it has ended\n/);
+  assert.match(output, /tenant\/Pod\/p .* later: too large\n.*web\/Pod\/p .* none: it has ended\n.*none: .*denied/);
 });
 
 test('a failed workload has its failure instead of a way, and a StatefulSet without a pod has no row', async () => {
@@ -84,10 +84,12 @@ test('the dry run warns of what a move in place can cut, but not of an edit that
   assert.equal(await codesOf('replace'), null);
 });
 
-test('the dry run checks all workloads, and after the first 50 shows only those with a remark', async () => {
+test('the dry run checks all workloads, and after the first 50 joins those with the same way', async () => {
   const { output } = await printBoth('upgrade', ['in-place'], [...Array(60).fill('old'), 'gone']);
-  assert.equal(output.match(/ in-place$/gm)?.length, 50);
-  assert.match(output, /web160 .* none: it has ended\nand 10 more, which can move\n$/);
+  assert.match(
+    output,
+    /web149 +1 .* in-place\n.*web150 and 9 more +10 .* in-place\n.*web160 +1 .* none: it has ended\n$/,
+  );
 });
 
 for (const [reason, ways, expected] of [

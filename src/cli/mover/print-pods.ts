@@ -11,7 +11,8 @@ import { forecastMoves, isUrgent, type MoveRules, type Pending, stopKey } from '
 import type { Way } from '../../core/rollout/fleet/index.ts';
 import { workloadKey } from '../../core/rollout/inventory/index.ts';
 import { dropsHbone, type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
-import { TransientError } from '../../core/std/errors.ts';
+import { TransientError, UsageError } from '../../core/std/errors.ts';
+import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { replacedKey } from '../../core/workload/index.ts';
 import { inBatches } from '../shared/in-batches.ts';
@@ -20,8 +21,8 @@ import { table, writeLine, writeProblems } from '../shared/print.ts';
 import { showProgress } from '../shared/progress-line.ts';
 import { checkPod, readInPlaceWarnings } from './in-place-warnings.ts';
 
-/** Further workloads are shown only if their way has a remark. */
-const plainRows = 50;
+/** Further workloads share a row if they have the same revisions and the same way. */
+const singleRows = 50;
 
 /** Returns the pods that have to move. */
 export async function printPods(
@@ -49,32 +50,45 @@ async function printMoves(context: WayContext, rules: MoveRules, moves: readonly
   if (moves.length === 0) return writeLine(io.stdout, 'No pod has to move.');
   const pods = moves.reduce((sum, { pending }) => sum + pending.pods.size, 0);
   const obstacle = rules.isPaused ? ' The Mesh is paused.' : pace === 'off' ? ' mover.pace of fairway.yml is off.' : '';
-  let count = 0;
-  const all = await inBatches(moves, (move) =>
-    checkRow(context, move, ways).finally(() => showProgress(io, `${++count} of ${moves.length} workloads checked`)),
+  const { checked, warnings } = await checkAll(context, moves, ways, io).finally(() => showProgress(io, ''));
+  const further = Map.groupBy(
+    checked.slice(singleRows),
+    ({ atMs, route, way }) => `${Number.isFinite(atMs)} ${route} ${way}`,
   );
-  const inPlace = all.flatMap(({ checked }) => checked ?? []);
-  const warnings = await readInPlaceWarnings(context.cluster, inPlace);
-  showProgress(io, '');
-  const shown = all.filter(({ isPlain }, i) => i < plainRows || !isPlain).map(({ cells }) => cells);
-  const rows = [['FROM (UTC)', 'WORKLOAD', 'PODS', 'REVISION', 'WAY'], ...shown];
+  const groups = [...checked.slice(0, singleRows).map((each) => [each]), ...further.values()];
+  const rows = [['FROM (UTC)', 'WORKLOAD', 'PODS', 'REVISION', 'WAY'], ...groups.map(cellsOf)];
   io.stdout.write(`${pluralize(pods, 'pod')} to move.${obstacle}\n\n${table(rows, io.columns)}`);
-  if (shown.length < all.length) writeLine(io.stdout, `and ${all.length - shown.length} more, which can move`);
   writeProblems(warnings, io);
   io.exitCode = 1;
 }
 
+async function checkAll(context: WayContext, moves: readonly Row[], ways: readonly Way[], io: Io) {
+  let count = 0;
+  const checked = await inBatches(moves, async (move) => {
+    const row = await checkRow(context, move, ways);
+    showProgress(io, `${++count} of ${moves.length} workloads checked`);
+    return row;
+  });
+  const inPlace = checked.flatMap(({ pod }) => pod ?? []);
+  return { checked, warnings: await readInPlaceWarnings(context.cluster, inPlace) };
+}
+
 async function checkRow(context: WayContext, { pending, atMs, failure }: Row, ways: readonly Way[]) {
-  const time = Number.isFinite(atMs) ? new Date(atMs).toISOString().slice(0, 16).replace('T', ' ') : 'stopped';
   const route = pending.from === pending.to ? `moving to ${pending.to}` : `${pending.from} → ${pending.to}`;
-  const way: Described = failure
+  const { text, inPlace }: Described = failure
     ? { text: `failed: ${failure.message}` }
-    : await wayOf(context, pending, ways).catch(laterIfTransient);
-  return {
-    cells: [time, workloadKey(pending), String(pending.pods.size), route, way.text],
-    isPlain: ways.some((each) => each === way.text),
-    checked: way.inPlace && (await checkPod(context, { ...pending, ...way.inPlace })),
-  };
+    : await wayOf(context, pending, ways).catch(describeError);
+  // The edit may not have reached Krispr yet, so new pods may still get the old revision.
+  const warnings = inPlace?.warnings.filter(({ code }) => code !== 'move-undone') ?? [];
+  const pod = inPlace && (await checkPod(context, { ...pending, pod: inPlace.pod, warnings }));
+  return { atMs, workload: workloadKey(pending), count: pending.pods.size, route, way: text, pod };
+}
+
+function cellsOf(group: readonly Awaited<ReturnType<typeof checkRow>>[]): readonly string[] {
+  const { atMs = 0, route = '', way = '' } = group[0] ?? {};
+  const time = Number.isFinite(atMs) ? new Date(atMs).toISOString().slice(0, 16).replace('T', ' ') : 'stopped';
+  const workloads = group.map(({ workload }) => workload);
+  return [time, listNames(workloads, 1), String(group.reduce((sum, { count }) => sum + count, 0)), route, way];
 }
 
 interface Described {
@@ -124,8 +138,9 @@ async function describeWay(
 }
 
 /** One tenant's objects can make its reads fail. The mover then tries again, and moves the other workloads. */
-function laterIfTransient(error: unknown): Described {
+function describeError(error: unknown): Described {
   if (error instanceof TransientError) return { text: `later: ${error.message}` };
+  if (error instanceof UsageError) return { text: `none: ${error.message}` };
   throw error;
 }
 

@@ -118,9 +118,11 @@ async function serve(mover: Mover, flags: MoverFlags, io: Io): Promise<void> {
 }
 
 async function repeatDryRun(server: Server, { interval }: MoverFlags, io: Io): Promise<void> {
-  while (!server.stop.aborted) {
+  const { cluster, log, stop } = server;
+  const mover = { ...server, cluster: { ...cluster, send: fenced(cluster.send, stop) } };
+  while (!stop.aborted) {
     const beganMs = io.nowMs();
-    await printMoves(server, io).catch((err: unknown) => server.log.error({ err }, 'the dry run has failed'));
+    await printMoves(mover, io).catch((err: unknown) => stop.aborted || log.error({ err }, 'the dry run has failed'));
     // A dry run of thousands of workloads must not keep the API server and the injectors busy.
     await server.sleep(Math.max(interval, 10 * (io.nowMs() - beganMs)));
   }

@@ -116,7 +116,7 @@ export interface MeshWideOptions {
   /** Gets each root namespace whose configuration the account may not read. */
   readonly onUnread?: (root: string) => void;
   readonly isForMachines?: boolean;
-  /** Reads only the root namespaces, so that no tenant's objects can delay the result. */
+  /** Reads only the root namespaces, for callers that apply `withoutForeign`. No tenant's objects can then delay the result. */
   readonly skipsTenants?: boolean;
 }
 

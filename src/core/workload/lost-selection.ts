@@ -39,7 +39,7 @@ export function isConfiguration({ kind, path, versions, limitsIstiod }: Selectin
 
 /**
  * The selectors that may stop a hold or a rollback: those of the pods' namespace and of the root namespace. Otherwise any team could
- * stop them in the whole cluster.
+ * stop them in the whole cluster. The mover does not even read the others (`skipsTenants`).
  */
 export function withoutForeign(all: readonly Selecting[], namespace: string): readonly Selecting[] {
   return all.filter((each) => (each.namespace === namespace || isOfRoot(each)) && !each.name.endsWith(rootSuffix));

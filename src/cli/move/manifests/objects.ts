@@ -53,6 +53,8 @@ export const podsRole: Role = {
     { apiGroups: [''], resources: ['nodes'], verbs: ['list'] },
     // Whether a pod has room for a second proxy.
     { apiGroups: ['metrics.k8s.io'], resources: ['pods'], verbs: ['list'] },
+    // To warn of autoscalers that count the second proxy.
+    { apiGroups: ['autoscaling'], resources: ['horizontalpodautoscalers'], verbs: ['list'] },
     ...configurationRules(),
   ],
 };
