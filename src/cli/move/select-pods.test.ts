@@ -46,13 +46,14 @@ test('--all-namespaces chooses the namespaces with proxies', async () => {
   assert.match(paths.join(), /labelSelector=app%3Dweb/);
 });
 
-test('the selector of a ReplicationController can lose pods', async () => {
-  const items = [{ metadata: { name: 'web', namespace: 'shop' }, spec: { selector: { 'istio.io/rev': 'a' } } }];
-  const send = ({ path }: { readonly path: string }) =>
-    Promise.resolve({ status: 200, body: { items: path.includes('/replicationcontrollers') ? items : [] } });
-  const [found] = await revisionSelectors({ send, follow: () => assert.fail() }, () => 0)('shop');
-  assert.equal(found?.kind, 'ReplicationController');
-});
+for (const kind of ['ReplicationController', 'Job'])
+  test(`the selector of a ${kind} can lose pods`, async () => {
+    const items = [{ metadata: { name: 'web', namespace: 'shop' }, spec: { selector: { 'istio.io/rev': 'a' } } }];
+    const send = ({ path }: { readonly path: string }) =>
+      Promise.resolve({ status: 200, body: { items: path.includes(`/${kind.toLowerCase()}s`) ? items : [] } });
+    const [found] = await revisionSelectors({ send, follow: () => assert.fail() }, () => 0)('shop');
+    assert.equal(found?.kind, kind);
+  });
 
 test('a root namespace that the account may not read is reported', async () => {
   const send = ({ path }: { readonly path: string }) => {

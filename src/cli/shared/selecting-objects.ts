@@ -25,6 +25,7 @@ const controllers = [
   ['apps/v1', 'ReplicaSet', 'replicasets'],
   ['apps/v1', 'StatefulSet', 'statefulsets'],
   ['apps/v1', 'DaemonSet', 'daemonsets'],
+  ['batch/v1', 'Job', 'jobs'],
 ] as const;
 
 /** Many accounts have no right to list these, so a missing right is never an error. */

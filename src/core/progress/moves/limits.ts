@@ -67,6 +67,7 @@ export function longWaiting(waves: readonly Wave[], nowMs: number): ReadonlySet<
 /**
  * Slow start: three pods try a revision at a time. Each workload that has succeeded lately adds a place, and failures take places away.
  * One success proves little, because that pod may have no readiness probe, and failures take longer. Slow moves do not count.
+ * Neither do urgent moves, because a tenant can begin any number of them with a hold.
  */
 export function slowStartTest({ stops, successes, waves }: Results, nowMs: number) {
   const waiting = longWaiting(waves, nowMs);
@@ -75,9 +76,7 @@ export function slowStartTest({ stops, successes, waves }: Results, nowMs: numbe
   return (move: Move, running: readonly Move[]): boolean => {
     const { namespace, to } = move;
     const most = mostFailures + (succeeded.get(to)?.length ?? 0);
-    const tries = running.filter(
-      (each) => each.reason !== 'interrupted' && each.to === to && nowMs - each.beganMs < slowMs,
-    );
+    const tries = running.filter((each) => !isUrgent(each) && each.to === to && nowMs - each.beganMs < slowMs);
     const own = tries.filter((each) => each.namespace === namespace);
     // Without the spare place, one tenant could keep all places, with moves that neither fail nor succeed.
     const spare = own.length === 0 && waiting.has(namespace) ? 1 : 0;

@@ -715,6 +715,11 @@ test('one namespace cannot keep all places of a slow start', () => {
   assert.deepEqual(namespaces(600_000), ['staging', 'staging', 'staging', 'a']);
 });
 
+test('the moves of a hold take no places of a slow start', () => {
+  const cluster = new Cluster({}, [...workloads(9, 'held'), ...workloads(9, 'shop')]);
+  assert.equal(cluster.pass().filter((uid) => uid.startsWith('shop/')).length, 3);
+});
+
 test('successes double the moves at a time also across many namespaces', () => {
   const pods = Array.from({ length: 30 }, (_, i) => workloads(2, `n${i}`)).flat();
   assert.deepEqual(new Cluster({}, pods).succeed(3), [3, 6, 12]);
