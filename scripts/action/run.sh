@@ -207,6 +207,8 @@ validate() {
   { printf '### Fairway validate\n\n'; code_block "$work/log" text; } >>"$summary"
 }
 
+case ${STRICT:-false} in true | false) ;; *) fail "strict must be true or false, not $STRICT" ;; esac
+case ${COMMENT:-true} in true | false) ;; *) fail "comment must be true or false, not $COMMENT" ;; esac
 common=()
 [ -z "${CLUSTER:-}" ] || common+=("--cluster=$CLUSTER")
 [ -z "${NAMESPACE:-}" ] || [ "$mode" = validate ] || common+=("--namespace=$NAMESPACE")

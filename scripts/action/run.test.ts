@@ -372,3 +372,10 @@ test('a program that does not start fails the job', () => {
   assert.equal(status, 2);
   assert.match(stdout, /::error .*ended without a plan/);
 });
+
+for (const input of ['strict', 'comment'])
+  test(`the input ${input} must be true or false`, () => {
+    const { status, stdout } = run('production: {1-24-5: 100}\n', { env: { [input.toUpperCase()]: 'True' } });
+    assert.equal(status, 2);
+    assert.match(stdout, new RegExp(`${input} must be true or false, not True`));
+  });
