@@ -158,11 +158,12 @@ test('doctor finds a workload with a pod that `fairway move` has not finished', 
   assert.deepEqual(await findings(objects, 'move-unfinished'), ['warning move-unfinished web/Pod/alone']);
 });
 
-test('doctor finds a workload with a pod that the mover has left on a bridge', async () => {
-  const annotations = { ...injected('a-1').annotations, [moverKey]: 'bridged' };
-  const objects = { '/api/v1/pods': [named('alone', { annotations })] };
-  assert.deepEqual(await findings(objects, 'move-unfinished'), ['warning move-unfinished web/Pod/alone']);
-});
+for (const mark of ['bridged', 'moving'])
+  test(`doctor finds a pod that the mover has marked as ${mark}`, async () => {
+    const annotations = { ...injected('a-1').annotations, [moverKey]: mark };
+    const objects = { '/api/v1/pods': [named('alone', { annotations })] };
+    assert.deepEqual(await findings(objects, 'move-unfinished'), ['warning move-unfinished web/Pod/alone']);
+  });
 
 test('doctor finds a pod that the mover has taken from its Deployment', async () => {
   const annotations = { ...injected('a-1').annotations, 'fairway.dev/replaced': '{"deployment":"web"}' };

@@ -1,8 +1,6 @@
 // Reads the running pods of a cluster: who owns them, and the revisions of their proxies.
 import type { RunningLabels, RunningProxies, Snapshot } from '../../core/admission/injectors/index.ts';
 import { isWatchedKind } from '../../core/rollout/reach/index.ts';
-import { hasUnfinishedCall, unfinishedCallHint } from '../../core/sidecar/handover/index.ts';
-import type { Problem } from '../../core/std/errors.ts';
 import { asObject, valueAt } from '../../core/std/json.ts';
 import {
   type Controller,
@@ -11,14 +9,12 @@ import {
   managedGatewayKey,
   mayHaveOutdatedAgent,
   membershipOf,
-  moverKey,
   nativeSidecarKey,
   neededFirstRevision,
   notEnded,
   ownerOf,
   proxyRevision,
   qualifiedKind,
-  replacedKey,
   revisionKey,
   revisionName,
   topControllers,
@@ -27,6 +23,7 @@ import { workloadKey } from '../../core/workload/manifests/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import type { Workload } from './lean-workload.ts';
 import { list, metadataOnly, type Named } from './list-objects.ts';
+import { unfinishedMoves } from './unfinished-moves.ts';
 
 export const runningPods = podsPath(notEnded);
 
@@ -77,10 +74,7 @@ export function podFacts({ pods, replicaSets, kinds, workloads = [] }: PodOption
     unwatched: Array.from(counts, ([kind, found]) => ({ kind, pods: found.length })),
     barePods: owned.filter(({ metadata, owner }) => owner.kind === 'Pod' && isInMesh(metadata)).map(keyOf),
     proxies: proxiesOf(owned),
-    unfinishedCalls: [
-      ...Array.from(new Set(owned.filter(isUnfinished).map(keyOf)), unfinishedCall),
-      ...pods.flatMap(released),
-    ],
+    unfinishedCalls: unfinishedMoves(owned, keyOf),
     uninjected: owned.filter(lacksProxy).map((pod) => ({
       workload: keyOf(pod),
       namespace: pod.metadata.namespace ?? '',
@@ -153,23 +147,6 @@ function podsWithTemplates(owned: readonly OwnedPod[]): NonNullable<Snapshot['te
 
 export function customInjectionOfPod({ metadata }: Pick<Named, 'metadata'>) {
   return customInjectionOf((path) => valueAt(asObject({ metadata }), path));
-}
-
-function isUnfinished(pod: OwnedPod): boolean {
-  return hasUnfinishedCall(pod) || pod.metadata.annotations?.[moverKey] === 'bridged';
-}
-
-function unfinishedCall(path: string): Problem {
-  const message = 'a move has not finished a pod, which may depend on a second proxy that is never restarted';
-  return { code: 'move-unfinished', severity: 'warning', path, message, hint: unfinishedCallHint };
-}
-
-function released({ metadata: { namespace, name, annotations = {} } }: Named): readonly Problem[] {
-  if (annotations[replacedKey] === undefined) return [];
-  const message =
-    'the mover has taken it from its Deployment to replace it; if the mover does not run, no deploy replaces this pod';
-  const hint = `if the mover was removed, run: kubectl -n ${namespace} delete pod ${name}`;
-  return [{ code: 'move-unfinished', severity: 'warning', path: `${namespace}/Pod/${name}`, message, hint }];
 }
 
 function isInMesh(metadata: Named['metadata']): boolean {
