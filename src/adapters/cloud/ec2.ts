@@ -1,4 +1,4 @@
-// The instances of one region of EC2. Credentials, endpoint and proxy come from the environment, as for AWS's own command.
+// The instances of one region of EC2. Credentials and endpoint come from the environment, as for AWS's own command.
 import {
   CreateTagsCommand,
   EC2Client,
@@ -9,18 +9,10 @@ import {
 import { type CloudMachine, tagKeys } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
 
-const timeouts = { connectionTimeout: 5000, requestTimeout: 30_000, throwOnRequestTimeout: true };
+const requestHandler = { connectionTimeout: 5000, requestTimeout: 30_000, throwOnRequestTimeout: true };
 
-interface Options {
-  readonly pageSize?: number;
-  /** Limits all pages together, because `requestTimeout` ends with the headers of an answer. */
-  readonly listMs?: number;
-  /** For `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. */
-  readonly env?: Readonly<Record<string, string | undefined>>;
-}
-
-export function ec2Cloud(region: string, { pageSize = 1000, listMs = 300_000, env = {} }: Options = {}): Cloud {
-  const requestHandler = { ...timeouts, httpAgent: { proxyEnv: env }, httpsAgent: { proxyEnv: env } };
+/** @param listMs limits all pages together, because `requestTimeout` ends with the headers of an answer */
+export function ec2Cloud(region: string, { pageSize = 1000, listMs = 300_000 } = {}): Cloud {
   // In the adaptive mode, the client sends fewer requests after EC2 has throttled one.
   const client = new EC2Client({ region, retryMode: 'adaptive', maxAttempts: 5, requestHandler });
   let readingTags = new Set<string | undefined>();

@@ -49,7 +49,7 @@ async function setTagsInTime(cloud: Cloud, id: string, tags: Tags, signal: Abort
 
 async function openCloud(place: string, { env, cwd }: Surroundings): Promise<Cloud> {
   const [, kind, name = ''] = /^(\w+):(.+)$/.exec(place) ?? [];
-  if (kind === 'ec2') return (await import('../../adapters/cloud/ec2.ts')).ec2Cloud(name, { env });
+  if (kind === 'ec2') return (await import('../../adapters/cloud/ec2.ts')).ec2Cloud(name);
   if (kind === 'gce') return (await import('../../adapters/cloud/gce.ts')).gceCloud(name, env);
   if (kind === 'folder') return (await import('../../adapters/cloud/folder.ts')).folderCloud(resolve(cwd, name));
   throw new UsageError(`--machines ${place} names no cloud`, { hint: 'write ec2:REGION, gce:PROJECT or folder:PATH' });
