@@ -14,3 +14,12 @@ for (const [what, status, type, pod, count] of [
     const cluster = { send: () => Promise.resolve({ status, body: { items } }) } as unknown as Cluster;
     assert.equal((await readAutoscalerWarnings(cluster, 'shop', [pod])).length, count);
   });
+
+test('the long target of another autoscaler is not kept, and a target is named once', async () => {
+  const items = ['x'.repeat(100_000), 'web', 'web'].map((name) => ({
+    spec: { scaleTargetRef: { name }, metrics: [{ type: 'Resource' }] },
+  }));
+  const cluster = { send: () => Promise.resolve({ status: 200, body: { items } }) } as unknown as Cluster;
+  const [warning] = await readAutoscalerWarnings(cluster, 'shop', ['web-1a-x']);
+  assert.match(warning?.message ?? '', /autoscalers of web, which/);
+});

@@ -14,17 +14,17 @@ export async function readAutoscalerWarnings(
 ): Promise<readonly Problem[]> {
   if (pods.length === 0) return [];
   const path = `/apis/autoscaling/v2/namespaces/${namespace}/horizontalpodautoscalers`;
-  const targets = await listIfAllowed(cluster, path, targetOf);
-  const names = targets.filter((name) => pods.some((pod) => pod.startsWith(`${name}-`)));
+  const names = [...new Set(await listIfAllowed(cluster, path, (each) => targetOf(each, pods)))];
   if (names.length === 0) return [];
   const message = `the second proxy of a move counts for the autoscalers of ${listNames(names)}, which may add pods; these can get requests before they are ready`;
   const hint = 'use metrics of the type ContainerResource, or apply the policy of `fairway move manifests`';
   return [{ code: 'move-scales', severity: 'warning', path: namespace, message, hint }];
 }
 
-/** The workload of an autoscaler that measures whole pods. */
-function targetOf(autoscaler: JsonObject): string | undefined {
+/** The workload of an autoscaler that measures whole pods, if it has one of `pods`. Other names can be megabytes long. */
+function targetOf(autoscaler: JsonObject, pods: readonly string[]): string | undefined {
   const spec = objectAt(autoscaler, 'spec');
   const measuresPods = objectsAt(spec, 'metrics').some(({ type }) => type === 'Resource');
-  return measuresPods ? nameOf(objectAt(spec, 'scaleTargetRef')) : undefined;
+  const name = nameOf(objectAt(spec, 'scaleTargetRef'));
+  return measuresPods && pods.some((pod) => pod.startsWith(`${name}-`)) ? name : undefined;
 }

@@ -32,8 +32,8 @@ export interface InPlace extends Pick<Pending, 'namespace' | 'kind' | 'name' | '
 }
 
 export interface UpgradeListener {
-  /** Called when the mover begins an upgrade in place. The move does not wait for it. */
-  readonly onUpgrade?: (move: InPlace) => unknown;
+  /** Called before an upgrade in place. The move waits for it, so that the limits of moves also apply to its reads. */
+  readonly onUpgrade?: (move: InPlace) => Promise<void>;
 }
 
 interface Request {

@@ -23,6 +23,7 @@ export class RevisionWarnings {
   readonly #readSlowClients: ReturnType<typeof newSlowClientsReader>;
   readonly #cluster: ApiServer;
   readonly #targets: Target[] = [];
+  #hasWarnedOfDownloads = false;
 
   constructor(cluster: ApiServer) {
     this.#readDifferences = newDifferenceReader(cluster);
@@ -30,11 +31,14 @@ export class RevisionWarnings {
     this.#cluster = cluster;
   }
 
-  /** Warns of settings that differ between the two revisions, and of a missing EnvoyFilter for slow clients. */
+  /** Warns of settings that differ between the two revisions, and once of a missing EnvoyFilter for slow clients. */
   async ofSettings(candidates: readonly Candidate[], namespace: string): Promise<readonly Problem[]> {
     const changes = candidates.flatMap(changeOf);
     const differences = await this.#readDifferences(changes).catch(skipIfTransient);
-    return [...differences, ...(await this.#readSlowClients(namespace, candidates.flatMap(drainingOf)))];
+    if (this.#hasWarnedOfDownloads) return differences;
+    const downloads = await this.#readSlowClients(namespace, candidates.flatMap(drainingOf));
+    this.#hasWarnedOfDownloads = downloads.length > 0;
+    return [...differences, ...downloads];
   }
 
   /** A moved pod keeps the kind and the size of its sidecar, so a move does not show whether new pods work. */

@@ -78,10 +78,19 @@ for (const [reason, expected] of [
 ] as const)
   test(`a move with the reason ${reason} reports the warnings [${expected}]`, async () => {
     const codes: string[] = [];
-    const { move } = moverOfPod({}, { onUpgrade: ({ warnings }) => codes.push(...warnings.map(({ code }) => code)) });
+    const { move } = moverOfPod(
+      {},
+      { onUpgrade: async ({ warnings }) => void codes.push(...warnings.map(({ code }) => code)) },
+    );
     assert.equal((await move({ to: 'new', reason })).kind, 'moved');
     assert.deepEqual(codes, expected);
   });
+
+test('an upgrade waits for the reads of its warnings', async () => {
+  const { pod, move } = moverOfPod({}, { onUpgrade: () => Promise.reject(new Error('stopped')) });
+  await assert.rejects(move({ to: 'new', reason: 'upgrade' }), /stopped/);
+  assert.equal(recordOf(pod), undefined);
+});
 
 test('the result names the revision of an earlier move that was finished first', async () => {
   const { move } = await stoppedUpgrade();

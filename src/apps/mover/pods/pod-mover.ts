@@ -97,7 +97,7 @@ export class PodMover {
     const choice = await chooseWay(options.context, pod, { ...move, ways, isUrgent: isUrgent(move) });
     if (choice.kind === 'replace') return await moveByReplacing(move, move.to, options);
     if (choice.kind !== 'in-place') return choice;
-    if (!isUrgent(move)) options.context.onUpgrade?.({ ...move, pod, warnings: choice.warnings });
+    if (!isUrgent(move)) await options.context.onUpgrade?.({ ...move, pod, warnings: choice.warnings });
     const defects = new Set<DefectKind>();
     const onDefect = (kind: DefectKind): void => void defects.add(kind);
     const result = await this.#inPlaceOrFirst(client, choice.move, { ...options, onDefect });

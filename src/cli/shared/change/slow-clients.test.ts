@@ -14,22 +14,22 @@ interface Filter {
 }
 
 const rows: readonly (readonly [what: string, filter: Filter, warned: readonly string[]])[] = [
-  ['another field', { config: { stream_idle_timeout: '60s' } }, ['a']],
-  ['a gateway', { spec: { workloadSelector: {} } }, ['a']],
+  ['another field', { config: { stream_idle_timeout: '60s' } }, ['a', 'b']],
+  ['a gateway', { spec: { workloadSelector: {} } }, ['a', 'b']],
   ['the whole mesh', {}, []],
   ['the whole mesh, in camel case', { config: { delayedCloseTimeout: '60s' } }, []],
   ['the first namespace', { namespace: 'a', spec: { workloadSelector: {} } }, ['b']],
-  ['all gateways', { match: { context: 'GATEWAY' } }, ['a']],
+  ['all gateways', { match: { context: 'GATEWAY' } }, ['a', 'b']],
   ['all gateways, which move', { match: { context: 'GATEWAY' }, isGateway: true }, []],
-  ['one direction', { match: { context: 'SIDECAR_OUTBOUND' } }, ['a']],
-  ['one port', { match: { listener: { portNumber: 80 } } }, ['a']],
+  ['one direction', { match: { context: 'SIDECAR_OUTBOUND' } }, ['a', 'b']],
+  ['one port', { match: { listener: { portNumber: 80 } } }, ['a', 'b']],
   ['each connection manager', { match: { listener: { filterChain: { filter: {} } } } }, []],
-  ['all sidecars, while gateways move', { match: { context: 'SIDECAR_INBOUND' }, isGateway: true }, ['a']],
-  ['one version', { match: { proxy: { proxyVersion: '^1\\.20' } } }, ['a']],
-  ['one revision', { labels: { 'istio.io/rev': 'new' } }, ['a']],
-  ['a deeply nested value', { config: JSON.parse(`${'{"a":'.repeat(20_000)}1${'}'.repeat(20_000)}`) }, ['a']],
-  ['a shorter time', { config: { delayed_close_timeout: '0.1s' } }, ['a']],
-  ['no delay', { config: { delayed_close_timeout: '0s' } }, ['a']],
+  ['all sidecars, while gateways move', { match: { context: 'SIDECAR_INBOUND' }, isGateway: true }, ['a', 'b']],
+  ['one version', { match: { proxy: { proxyVersion: '^1\\.20' } } }, ['a', 'b']],
+  ['one revision', { labels: { 'istio.io/rev': 'new' } }, ['a', 'b']],
+  ['a deeply nested value', { config: JSON.parse(`${'{"a":'.repeat(20_000)}1${'}'.repeat(20_000)}`) }, ['a', 'b']],
+  ['a shorter time', { config: { delayed_close_timeout: '0.1s' } }, ['a', 'b']],
+  ['no delay', { config: { delayed_close_timeout: '0s' } }, ['a', 'b']],
 ];
 
 function proxiesOf(isGateway = false) {
@@ -47,7 +47,7 @@ for (const [what, { namespace = 'istio-system', labels, spec, match, config, isG
     });
     const read = newSlowClientsReader({ send });
     const warn = (name: string) => read(name, proxiesOf(isGateway));
-    const paths = [await warn('a'), await warn('b'), await warn('c')].flat().map(({ path }) => path);
+    const paths = [await warn('a'), await warn('b')].flat().map(({ path }) => path);
     assert.deepEqual(paths, expected);
   });
 

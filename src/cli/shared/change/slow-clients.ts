@@ -23,16 +23,14 @@ const warning: Problem = {
 
 type Reader = (namespace: string, listeners: readonly DrainingListeners[]) => Promise<readonly Problem[]>;
 
-/** The function warns once, of the first namespace without such a filter. It does not check which pods a filter of that namespace selects. */
+/** The function reads the filters of the whole mesh once. It does not check which pods a filter of a namespace selects. */
 export function newSlowClientsReader(cluster: ApiServer): Reader {
-  let hasWarned = false;
   let ofMesh: readonly DelayedClose[] | undefined;
   const read: Reader = async (namespace, listeners) => {
-    if (hasWarned || listeners.length === 0) return [];
+    if (listeners.length === 0) return [];
     ofMesh ??= await readMeshFilters(cluster);
     const others = uncovered(listeners, ofMesh);
     if (others.length === 0 || uncovered(others, await readFilters(cluster, namespace)).length === 0) return [];
-    hasWarned = true;
     return [{ ...warning, path: namespace }];
   };
   return (namespace, listeners) => read(namespace, listeners).catch(skipIfTransient);
