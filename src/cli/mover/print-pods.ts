@@ -37,18 +37,20 @@ export async function printPods(
   const failures = new Map(saved?.stops.filter(isFailure).map((stop) => [stopKey(stop), stop]));
   const moves = forecastMoves(rules, saved, pending, io.nowMs()).map((each) => ({
     ...each,
+    // The cache keeps changing `pods` during the checks.
+    count: each.pending.pods.size,
     failure: Number.isFinite(each.atMs) ? undefined : failures.get(stopKey(each.pending)),
   }));
   await printMoves(context, rules, moves, io);
   return pending;
 }
 
-type Row = ReturnType<typeof forecastMoves>[number] & { readonly failure: Stop | undefined };
+type Row = ReturnType<typeof forecastMoves>[number] & { readonly count: number; readonly failure: Stop | undefined };
 
 async function printMoves(context: WayContext, rules: MoveRules, moves: readonly Row[], io: Io) {
   const { ways, pace } = rules.fleet.mover;
   if (moves.length === 0) return writeLine(io.stdout, 'No pod has to move.');
-  const pods = moves.reduce((sum, { pending }) => sum + pending.pods.size, 0);
+  const pods = moves.reduce((sum, { count }) => sum + count, 0);
   const obstacle = rules.isPaused ? ' The Mesh is paused.' : pace === 'off' ? ' mover.pace of fairway.yml is off.' : '';
   const { checked, warnings } = await checkAll(context, moves, ways, io).finally(() => showProgress(io, ''));
   const further = Map.groupBy(
@@ -73,7 +75,7 @@ async function checkAll(context: WayContext, moves: readonly Row[], ways: readon
   return { checked, warnings: await readInPlaceWarnings(context.cluster, inPlace) };
 }
 
-async function checkRow(context: WayContext, { pending, atMs, failure }: Row, ways: readonly Way[]) {
+async function checkRow(context: WayContext, { pending, atMs, count, failure }: Row, ways: readonly Way[]) {
   const route = pending.from === pending.to ? `moving to ${pending.to}` : `${pending.from} → ${pending.to}`;
   const { text, inPlace }: Described = failure
     ? { text: `failed: ${failure.message}` }
@@ -81,7 +83,7 @@ async function checkRow(context: WayContext, { pending, atMs, failure }: Row, wa
   // The edit may not have reached Krispr yet, so new pods may still get the old revision.
   const warnings = inPlace?.warnings.filter(({ code }) => code !== 'move-undone') ?? [];
   const pod = inPlace && (await checkPod(context, { ...pending, pod: inPlace.pod, warnings }));
-  return { atMs, workload: workloadKey(pending), count: pending.pods.size, route, way: text, pod };
+  return { atMs, workload: workloadKey(pending), count, route, way: text, pod };
 }
 
 function cellsOf(group: readonly Awaited<ReturnType<typeof checkRow>>[]): readonly string[] {

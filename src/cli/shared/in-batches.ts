@@ -2,9 +2,16 @@
 
 const atOnce = 10;
 
+/** The results are in the order of the items. A slow item delays no other one, and after a failure no further item begins. */
 export async function inBatches<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<readonly R[]> {
   const results: R[] = [];
-  for (let i = 0; i < items.length; i += atOnce)
-    results.push(...(await Promise.all(items.slice(i, i + atOnce).map(work))));
+  // The first failure closes this generator for all workers.
+  const queue = (function* () {
+    yield* items.entries();
+  })();
+  const worker = async (): Promise<void> => {
+    for (const [i, item] of queue) results[i] = await work(item);
+  };
+  await Promise.all(Array.from({ length: atOnce }, worker));
   return results;
 }
