@@ -24,3 +24,14 @@ test('an object with many values fails a list only if these are kept', async () 
   assert.equal((await listAt(cluster, '/pods', leanPod)).length, 1);
   await assert.rejects(listAt(cluster, '/pods', whole), /a0 needs more than 64 KiB/);
 });
+
+test('two lists share the objects that have not changed', async () => {
+  const read = (value: string) => {
+    const items = ['same', value].map((kept, i) => ({ metadata: { uid: `u${i}` }, kept }));
+    const send = () => Promise.resolve({ status: 200, body: { items } });
+    return listAt({ send }, '/api/v1/namespaces/shop/services', ({ kept }) => ({ kept }));
+  };
+  const [first, second] = [await read('a'), await read('b')];
+  assert.equal(first[0], second[0]);
+  assert.deepEqual([first[1], second[1]], [{ kept: 'a' }, { kept: 'b' }]);
+});

@@ -1,11 +1,12 @@
 // Lists objects of one namespace, and keeps a small part of each. If that is too large, only the moves of that namespace fail.
 import { isTooLong, pageLimits } from '../../core/admission/reflector/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
-import { type JsonObject, nameOf, objectAt } from '../../core/std/json.ts';
+import { type JsonObject, nameOf, objectAt, textAt } from '../../core/std/json.ts';
 import { keptBytes } from '../../core/std/kept-bytes.ts';
 import type { ApiServer, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 import { Pager } from '../shared/pager.ts';
 import { bodyOf } from './pod-client.ts';
+import { sharedCopy } from './shared-copy.ts';
 
 interface List {
   readonly items?: readonly JsonObject[];
@@ -34,7 +35,7 @@ export async function listAt<T>(cluster: ApiServer, path: string, keep: Keep<T>)
       bytes += checkedBytes(kept, `GET ${path}: ${nameOf(objectAt(item, 'metadata'))}`);
       if (bytes > maxListMiB * 2 ** 20)
         throw new TransientError(`GET ${path}: the objects have more than ${maxListMiB} MiB`);
-      objects.push(kept);
+      objects.push(sharedCopy(textAt(objectAt(item, 'metadata'), 'uid'), kept));
     }
     return metadata?.continue ?? '';
   };
