@@ -39,6 +39,7 @@ export class PodWatch {
 
   constructor(ports: PodPorts, context: MoveContext, move: PodMove) {
     this.#move = move;
+    this.#failed = move.failure;
     this.#nowMs = context.nowMs;
     this.#observer = new Observer(ports, move.destination, context.nowMs);
     this.#readiness = new Readiness(context, move);

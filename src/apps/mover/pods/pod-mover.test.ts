@@ -4,7 +4,7 @@ import type { Move } from '../../../core/progress/moves/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
 import { type Pod, recordOf } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
-import { revisionKey } from '../../../core/workload/index.ts';
+import { moverKey, revisionKey } from '../../../core/workload/index.ts';
 import type { ClusterRequest } from '../../../ports/cluster.ts';
 import type { UpgradeListener } from '../move-warnings.ts';
 import type { Faults } from '../testing/faults.ts';
@@ -14,11 +14,12 @@ import { PodMover } from './pod-mover.ts';
 function moverOfPod(faults: Faults, listener: UpgradeListener = {}) {
   const pod = new SimulatedPod(faults);
   const context = pod.context();
-  const rights = { mayPatch: true, hasInjector: true, oldImage: 'proxyv2:old' };
+  const rights = { mayPatch: true, hasInjector: true, hasQuota: true, oldImage: 'proxyv2:old' };
   const send = async (request: ClusterRequest) => {
     if (request.method === 'PATCH' && !rights.mayPatch) return { status: 403, body: { message: 'denied' } };
     if (!request.path.endsWith('dryRun=All')) return await context.cluster.send(request);
     if (request.method === 'PATCH') return { status: 200, body: {} };
+    if (!rights.hasQuota) return { status: 403, body: { message: 'exceeded quota' } };
     if (!rights.hasInjector) return { status: 500, body: { message: 'failed calling webhook' } };
     const revision = (request.body as Partial<Pod>).metadata?.labels?.[revisionKey] ?? 'old';
     const injected = JSON.stringify(injectedPod(revision === 'missing' ? 'old' : revision));
@@ -135,6 +136,16 @@ test('a pod whose bridge ends while the new injector is down gets its first prox
   pod.crashBridge();
   await assert.rejects(move({ reason: 'interrupted', to: 'new' }), /failed calling webhook/);
   assert.deepEqual([recordOf(pod), pod.open], [undefined, [15000]]);
+});
+
+test('if a pod whose bridge has crashed cannot get another one, its own proxy restarts as it was', async () => {
+  const { pod, move, rights } = await stoppedUpgrade();
+  rights.hasQuota = false;
+  pod.crashBridge();
+  assert.match(JSON.stringify(await move({ reason: 'crashed', to: 'new' })), /"refused".*exceeded quota/);
+  const { labels = {}, annotations = {} } = pod.metadata;
+  assert.deepEqual([recordOf(pod), labels[revisionKey], annotations[moverKey]], [undefined, 'old', undefined]);
+  assert.deepEqual(pod.open, [15000]);
 });
 
 test('a pod whose bridge has crashed is repaired, even if the first requests to its proxy fail', async () => {

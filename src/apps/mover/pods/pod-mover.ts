@@ -12,7 +12,7 @@ import {
   usualPolicy,
 } from '../../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../../core/std/errors.ts';
-import { moverKey, proxyRevision, replacedKey, revisionName } from '../../../core/workload/index.ts';
+import { moverKey, replacedKey } from '../../../core/workload/index.ts';
 import type { DefectKind, MoveContext, Outcome, PodMove } from '../move-context.ts';
 import { movePod } from '../move-pod.ts';
 import type { UpgradeListener } from '../move-warnings.ts';
@@ -24,6 +24,7 @@ import { chooseWay, isWebhookDown, refused, type WayContext } from './choose-way
 import { LargeObjects, NoRoomError } from './large-objects.ts';
 import { moveByReplacing } from './move-by-replacing.ts';
 import { failed, gone, resultOf, withRevision } from './result.ts';
+import { abandonedMove, resumedRoute } from './resumed-move.ts';
 import { type Failure, hasSecondWay, SecondWay } from './second-way.ts';
 import { SharedGates } from './shared-gates.ts';
 
@@ -116,32 +117,29 @@ export class PodMover {
     return await this.secondWay.run(pod, move, failure, { context: options.context, replace });
   }
 
-  /** Finishes the move that the pod records, or takes it back. An upgrade to a third revision has to wait for its turn. */
   async #resume(client: PodClient, pod: Pod, move: Move, options: Running): Promise<MoveResult> {
     const { namespace, to: wanted, isRecalled = false } = move;
     const request = { namespace, ways: ['in-place'], hasBegun: true } as const;
-    const recorded = revisionName(proxyRevision(pod.metadata) ?? '');
-    const to = isRecalled || wanted === recordOf(pod)?.from.revision ? wanted : recorded;
-    const wasRescue = recordOf(pod)?.isRescue === true;
-    // A move that undoes an upgrade is a rescue. One that undoes a rescue is an upgrade.
-    const isRescue = isRecalled || (to === recorded ? wasRescue : !wasRescue);
+    const { recorded, to, isRescue, continuesUpgrade } = resumedRoute(pod, move);
+    // No proxy serves such a pod, so it can wait neither for the injector nor for the end of a refusal.
+    const restartIfLost = (because: string) =>
+      hasLostBridge(pod) ? this.#inPlace(client, abandonedMove(pod, namespace, because), options) : undefined;
     let choice = await chooseWay(options.context, pod, { ...request, to, isUrgent: isRescue }).catch(
       async (error: unknown) => {
-        // No proxy serves the pod, so it cannot wait for the injector.
-        if (hasLostBridge(pod) && isWebhookDown(error)) await this.#restoreFirst(client, pod, namespace, options);
+        if (isWebhookDown(error)) await restartIfLost(error.message);
         throw error;
       },
     );
     // Otherwise a move that has been stopped would leave the pod on its bridge.
     if (isRecalled && choice.kind === 'refused')
       choice = await chooseWay(options.context, pod, { ...request, to: recorded });
-    const continuesUpgrade = move.reason === 'interrupted' && !isRescue && !wasRescue;
     if (choice.kind === 'in-place')
       return withRevision(
         await this.#inPlaceOrFirst(client, { ...choice.move, continuesUpgrade }, options),
         choice.move,
         wanted,
       );
+    if (choice.kind === 'refused' && (await restartIfLost(choice.because)) !== undefined) return choice;
     await client.mark(choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);
     return choice.kind === 'replace' ? gone : choice;
   }

@@ -116,6 +116,7 @@ export {
 } from './publication.ts';
 export { readinessChangedMs, recoveryMs, replicaRefusal, trialMs } from './readiness.ts';
 export {
+  addressKey,
   type Destination,
   hasBridgeTo,
   hasLostBridge,

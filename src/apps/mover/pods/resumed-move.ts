@@ -1,0 +1,23 @@
+// Where a pod goes whose move has begun earlier.
+import type { Move } from '../../../core/progress/moves/index.ts';
+import { addressKey, type Pod, recordOf } from '../../../core/sidecar/handover/index.ts';
+import { proxyRevision, revisionName } from '../../../core/workload/index.ts';
+import type { PodMove } from '../move-context.ts';
+
+/** The move that the pod records is finished or taken back. An upgrade to a third revision has to wait for its turn. */
+export function resumedRoute(pod: Pod, { to: wanted, isRecalled = false, reason }: Move) {
+  const recorded = revisionName(proxyRevision(pod.metadata) ?? '');
+  const to = isRecalled || wanted === recordOf(pod)?.from.revision ? wanted : recorded;
+  const wasRescue = recordOf(pod)?.isRescue === true;
+  // A move that undoes an upgrade is a rescue. One that undoes a rescue is an upgrade.
+  const isRescue = isRecalled || (to === recorded ? wasRescue : !wasRescue);
+  return { recorded, to, isRescue, continuesUpgrade: reason === 'interrupted' && !isRescue && !wasRescue };
+}
+
+/** The recorded move as one that has failed. It starts no bridge, and restarts the pod's own proxy as it was before. */
+export function abandonedMove(pod: Pod, namespace: string, failure: string): PodMove {
+  const { name, uid, annotations = {} } = pod.metadata;
+  const { revision = '', image = '' } = recordOf(pod) ?? {};
+  const destination = { revision, image, address: annotations[addressKey] ?? '' };
+  return { namespace, name, uid, destination, injected: pod, isRescue: true, failure };
+}
