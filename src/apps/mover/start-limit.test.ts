@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Step } from '../../core/sidecar/handover/index.ts';
+import { type Pod, recordKey, type Step } from '../../core/sidecar/handover/index.ts';
 import { StartLimit } from './start-limit.ts';
 
 test('two proxies of a node start at the same time, and the next one when one of them is ready', () => {
@@ -36,3 +36,15 @@ for (const [what, start, expected] of [
     for (const name of ['a', 'b']) limit.begin({ kind: 'restart' }, podNamed(name), { namespace: 'shop', nowMs: 0 });
     assert.equal(limit.begin({ kind: 'start-bridge' }, podNamed('c'), start) !== undefined, expected);
   });
+
+test('a pod whose bridge has crashed does not wait for two proxies of another namespace', () => {
+  const limit = new StartLimit();
+  const spec = { containers: [{ name: 'istio-proxy' }] };
+  for (const name of ['a', 'b'])
+    limit.begin({ kind: 'restart' }, { metadata: { name }, spec }, { namespace: 'shop', nowMs: 0 });
+  const record = { revision: 'b', image: 'b', from: { revision: 'a', image: 'a' }, drained: 'id' };
+  const metadata = { name: 'c', annotations: { [recordKey]: JSON.stringify(record) } };
+  const status = { containerStatuses: [{ name: 'istio-proxy', containerID: 'id' }] };
+  const crashed = { metadata, spec, status } as unknown as Pod;
+  assert.equal(limit.begin({ kind: 'start-bridge' }, crashed, { namespace: 'other', nowMs: 0 }), undefined);
+});

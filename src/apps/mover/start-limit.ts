@@ -1,6 +1,6 @@
 // Limits how many proxies of a node start at the same time. A start takes much CPU time, and an ephemeral container has the smallest share of
 // it, so bridges would serve slowly beside many starts.
-import type { Pod, Step } from '../../core/sidecar/handover/index.ts';
+import { hasLostBridge, type Pod, type Step } from '../../core/sidecar/handover/index.ts';
 
 const startsPerNode = 2;
 /** A proxy that is not ready after this time waits for something else than the CPU. */
@@ -24,8 +24,9 @@ export class StartLimit {
     const others = [...this.#starting.values()].filter(
       (each) => each.nodeName === nodeName && nowMs - each.nowMs < startMs,
     );
-    // The pods of one team must not delay the way back of another.
-    const hasPriority = isRescue === true && others.every((each) => each.namespace !== namespace);
+    // The pods of one team must not delay the way back or the repair of another.
+    const hasPriority =
+      (isRescue === true || hasLostBridge(pod)) && others.every((each) => each.namespace !== namespace);
     if (others.length >= (hasPriority ? 2 * startsPerNode : startsPerNode))
       return 'other proxies of the node have started';
     this.#starting.set(uid, { nodeName, namespace, nowMs });

@@ -5,12 +5,12 @@ import { proxyRevision, revisionName } from '../../../core/workload/index.ts';
 import type { PodMove } from '../move-context.ts';
 
 /** The move that the pod records is finished or taken back. An upgrade to a third revision has to wait for its turn. */
-export function resumedRoute(pod: Pod, { to: wanted, isRecalled = false, reason }: Move) {
+export function resumedRoute(pod: Pod, { to: wanted, isRecalled, reason }: Move) {
   const recorded = revisionName(proxyRevision(pod.metadata) ?? '');
-  const to = isRecalled || wanted === recordOf(pod)?.from.revision ? wanted : recorded;
+  const to = isRecalled === true || wanted === recordOf(pod)?.from.revision ? wanted : recorded;
   const wasRescue = recordOf(pod)?.isRescue === true;
   // A move that undoes an upgrade is a rescue. One that undoes a rescue is an upgrade.
-  const isRescue = isRecalled || (to === recorded ? wasRescue : !wasRescue);
+  const isRescue = isRecalled === true || (to === recorded ? wasRescue : !wasRescue);
   return { recorded, to, isRescue, continuesUpgrade: reason === 'interrupted' && !isRescue && !wasRescue };
 }
 
