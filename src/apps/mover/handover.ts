@@ -102,7 +102,7 @@ export class Handover {
 
   async #cleanUp(step: Step, pod: Pod): Promise<void> {
     if (step.kind === 'failed') {
-      this.#context.proven.delete(this.#move.destination);
+      if (this.#move.failure === undefined) this.#context.proven.delete(this.#move.destination);
       await this.#changes.undo(pod);
     }
     if (step.kind === 'stopped' && step.keepsEarlier === true) await this.#changes.keepEarlier(pod);

@@ -19,7 +19,7 @@ export interface PodMove extends PodName, Direction {
   readonly isRescue?: boolean;
   /** The mover continues an upgrade of an earlier leader. If that has failed, it is not repeated. */
   readonly continuesUpgrade?: boolean;
-  /** Why the move has failed before this call. */
+  /** Why the move has failed before this call. No bridge starts then, and a closed proxy restarts. `destination` is then not trusted. */
   readonly failure?: string;
   /** On its way back, a gateway may lose ports and hosts (`--allow-config-loss`). */
   readonly mayLoseHosts?: boolean;

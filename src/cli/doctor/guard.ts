@@ -12,8 +12,8 @@ import {
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { spareNamespaces } from '../shared/change/trials.ts';
-import { inBatches } from '../shared/in-batches.ts';
 import type { Named } from '../shared/list-objects.ts';
+import { mapConcurrently } from '../shared/map-concurrently.ts';
 import { podsPath, readPods } from '../shared/pods.ts';
 import { readWorkloadProblems } from '../shared/workload-problems.ts';
 import { guardedPodProblems } from './guarded-pod.ts';
@@ -26,7 +26,7 @@ export async function readGuardProblems(cluster: ApiServer, known: Known, read: 
   if (read === undefined || guard === undefined) return [];
   const spare = spareNamespaces(known.namespaces);
   const servers = (await readPods(cluster)).filter((pod) => ownerOf(pod)?.kind !== 'Job');
-  const found = await inBatches(guardedProxies(known, servers, read), async (proxy) => {
+  const found = await mapConcurrently(guardedProxies(known, servers, read), async (proxy) => {
     for (const namespace of [proxy.namespace, ...spare]) {
       const problems = await readGuardedProxyProblems(cluster, { ...proxy, namespace }, guard);
       if (problems !== undefined) return problems;
@@ -34,7 +34,7 @@ export async function readGuardProblems(cluster: ApiServer, known: Known, read: 
     return [];
   });
   const unguarded = unguardedProxies(servers, read);
-  const tried = await inBatches(
+  const tried = await mapConcurrently(
     unguarded,
     async (each) => (await readGuardedProxyProblems(cluster, each, guard)) ?? [],
   );

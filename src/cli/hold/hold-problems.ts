@@ -28,7 +28,7 @@ import {
 import type { Cluster } from '../../ports/cluster.ts';
 import { selectPods } from '../move/select-pods.ts';
 import { dryRunPod, dryRunTemplate } from '../shared/dry-run-pod.ts';
-import { inBatches } from '../shared/in-batches.ts';
+import { mapConcurrently } from '../shared/map-concurrently.ts';
 import { readReadableFor } from '../shared/selecting-objects.ts';
 import { readGatewayProblems } from './manual-gateways.ts';
 import { readTemplate } from './read-template.ts';
@@ -49,7 +49,7 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
   ];
   const lost = await readLostObjects(cluster, pods, hold);
   const oneOfEach = new Map(pods.filter(isPodReady).map((pod) => [controllerKey(pod.metadata), pod]));
-  const deploys = await inBatches([...oneOfEach.values()], (pod) => readDeployRisks(cluster, namespace, pod));
+  const deploys = await mapConcurrently([...oneOfEach.values()], (pod) => readDeployRisks(cluster, namespace, pod));
   return [...lost, ...serviceProblems(lost, hold), ...ignoring, ...deploys.flat()];
 }
 
@@ -114,7 +114,7 @@ async function readUnlabelled(
     .map(({ metadata }) => metadata)
     .filter(({ labels = {} }) => labels[revisionKey] === undefined);
   const labelsByOwner = new Map(unlabelled.map((each) => [podOwnerKey(each), each.labels ?? {}]));
-  const found = await inBatches([...labelsByOwner], async ([owner, labels]) => {
+  const found = await mapConcurrently([...labelsByOwner], async ([owner, labels]) => {
     const pod = await dryRunPod(cluster, namespace, labels);
     return pod.kind === 'created' && pod.injected !== undefined && revisionName(pod.injected) !== revision
       ? [owner]
@@ -135,7 +135,7 @@ async function readBrokenAgents(cluster: Cluster, pods: readonly Pod[], { namesp
     });
   const suspects = pods.filter((pod) => reasonOf(pod, readerOf(pod)) !== undefined);
   const byOwner = new Map(suspects.map((pod) => [controllerKey(pod.metadata), pod]));
-  const found = await inBatches([...byOwner], async ([owner, pod]): Promise<readonly Problem[]> => {
+  const found = await mapConcurrently([...byOwner], async ([owner, pod]): Promise<readonly Problem[]> => {
     const template = await readTemplate(cluster, ownerOf(pod), namespace);
     const reason = template && reasonOf(pod, template.at);
     if (template === undefined || reason === undefined) return [];

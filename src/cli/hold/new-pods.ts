@@ -19,8 +19,8 @@ import { NamespaceRisks } from '../shared/change/namespace-risks.ts';
 import type { Target } from '../shared/change/namespace-sidecars.ts';
 import { replicaSetsOf } from '../shared/cluster-objects.ts';
 import { dryRunTemplate } from '../shared/dry-run-pod.ts';
-import { inBatches } from '../shared/in-batches.ts';
 import { noneIfForbidden } from '../shared/list-objects.ts';
+import { mapConcurrently } from '../shared/map-concurrently.ts';
 import { readPods } from '../shared/pods.ts';
 import { readTemplate } from './read-template.ts';
 
@@ -30,7 +30,7 @@ export async function readNewPodProblems(cluster: ApiServer, target: Target): Pr
   const controllers = risks.some(({ code }) => code === 'sidecar-kind')
     ? await readControllers(cluster, target)
     : undefined;
-  const found = await inBatches(risks, async (risk): Promise<readonly Problem[]> => {
+  const found = await mapConcurrently(risks, async (risk): Promise<readonly Problem[]> => {
     if (risk.path === undefined) return [risk];
     if (risk.code === 'sidecar-kind') return await confirm(cluster, risk, controllers?.get(risk.path), target);
     return [risk.code === 'sidecar-rejected' ? { ...risk, severity: 'error' } : risk];

@@ -9,7 +9,7 @@ import { NamespaceRisks } from '../shared/change/namespace-risks.ts';
 import type { Target } from '../shared/change/namespace-sidecars.ts';
 import { newDifferenceReader } from '../shared/change/revision-differences.ts';
 import { newSlowClientsReader } from '../shared/change/slow-clients.ts';
-import { inBatches } from '../shared/in-batches.ts';
+import { mapConcurrently } from '../shared/map-concurrently.ts';
 import { warnOfSkippedChecks } from '../shared/warn-of-skipped-checks.ts';
 
 export interface Candidate {
@@ -45,7 +45,7 @@ export class RevisionWarnings {
   ofNewPods(): Promise<readonly Problem[]> {
     return warnOfSkippedChecks(this.#cluster, async (cluster) => {
       const risks = new NamespaceRisks(cluster, { comparesSettings: false });
-      return (await inBatches(this.#targets, (target) => risks.ofLabel(target))).flat();
+      return (await mapConcurrently(this.#targets, (target) => risks.ofLabel(target))).flat();
     });
   }
 

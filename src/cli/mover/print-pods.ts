@@ -15,8 +15,8 @@ import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { replacedKey } from '../../core/workload/index.ts';
-import { inBatches } from '../shared/in-batches.ts';
 import type { Io } from '../shared/io.ts';
+import { mapConcurrently } from '../shared/map-concurrently.ts';
 import { table, writeLine, writeProblems } from '../shared/print.ts';
 import { showProgress } from '../shared/progress-line.ts';
 import { checkPod, readInPlaceWarnings } from './in-place-warnings.ts';
@@ -66,7 +66,7 @@ async function printMoves(context: WayContext, rules: MoveRules, moves: readonly
 
 async function checkAll(context: WayContext, moves: readonly Row[], ways: readonly Way[], io: Io) {
   let count = 0;
-  const checked = await inBatches(moves, async (move) => {
+  const checked = await mapConcurrently(moves, async (move) => {
     const row = await checkRow(context, move, ways);
     showProgress(io, `${++count} of ${moves.length} workloads checked`);
     return row;

@@ -5,8 +5,8 @@ import { asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
 import { limitName, proxyRevision, revisionName } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { readFailureSearches } from './failure-searches.ts';
-import { inBatches } from './in-batches.ts';
 import { list, type Named, noneIfForbidden } from './list-objects.ts';
+import { mapConcurrently } from './map-concurrently.ts';
 import { readWorkloadProblems } from './workload-problems.ts';
 
 const wayBack = 'until then, roll back and delete the failing pods';
@@ -24,7 +24,7 @@ export async function readFailingRevisions(
 ): Promise<readonly Problem[]> {
   if (revisions.size === 0) return [];
   const { searches, problems } = await readSearches(cluster);
-  const found = await inBatches(searches, ({ path, problemsOf }) => {
+  const found = await mapConcurrently(searches, ({ path, problemsOf }) => {
     const keep = (pod: unknown) => problemsOf(asObject(pod)).flatMap((each) => ofRevision(each, pod as Named));
     return list(cluster, path, undefined, keep).catch(noneIfForbidden);
   });

@@ -5,8 +5,8 @@ import { controllersAbove, directController } from '../../core/workload/index.ts
 import { workloadKey } from '../../core/workload/manifests/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { replicaSetsOf } from './cluster-objects.ts';
-import { inBatches } from './in-batches.ts';
 import { list, type Named, noneIfForbidden } from './list-objects.ts';
+import { mapConcurrently } from './map-concurrently.ts';
 
 interface PodSearch<Found> {
   /** The path of the list request. */
@@ -25,7 +25,7 @@ export async function readWorkloadProblems(
 
 /** Each result with the key of its pod's workload. */
 export async function readByWorkload<Found>(cluster: ApiServer, searches: readonly PodSearch<Found>[]) {
-  const all = (await inBatches(searches, (search) => readByOwner(cluster, search))).flat(2);
+  const all = (await mapConcurrently(searches, (search) => readByOwner(cluster, search))).flat(2);
   if (all.length === 0) return [];
   // The owner of a namespace may list only its own.
   const [first, second] = new Set(all.map(({ namespace }) => namespace));

@@ -25,10 +25,10 @@ import {
 } from '../../core/workload/index.ts';
 import { workloadKey } from '../../core/workload/manifests/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { inBatches } from './in-batches.ts';
 import { leanConditions, leanMetadata, leanSelector, smallFields } from './lean-metadata.ts';
 import { leanWorkload, restartedKey, type Workload } from './lean-workload.ts';
 import { list, type Named, noneIfForbidden } from './list-objects.ts';
+import { mapConcurrently } from './map-concurrently.ts';
 import { withMeshSettings } from './with-mesh-settings.ts';
 
 /** Kinds outside of Kubernetes that are examined if the cluster serves them. */
@@ -58,7 +58,7 @@ export async function readWorkloads(
     ...[...builtIn, ...served].flatMap((type) =>
       type === undefined ? [] : objectsOf(cluster, type, table, namespace),
     ),
-    inBatches(bare, (set) => replicaSet(cluster, set)).then((sets) => sets.flat()),
+    mapConcurrently(bare, (set) => replicaSet(cluster, set)).then((sets) => sets.flat()),
   ]);
   const unique = new Map(found.flat().map((each) => [keyOf(each), each]));
   const current = [...unique.values()].filter(
@@ -183,7 +183,7 @@ export async function readStuck(cluster: ApiServer, workloads: readonly Workload
     ({ kind, status }) => kind === 'StatefulSet' && status?.updateRevision !== status?.currentRevision,
   );
   const namespaces = Map.groupBy(updating, ({ metadata }) => metadata.namespace ?? '');
-  const found = await inBatches([...namespaces], async ([namespace, sets]) => {
+  const found = await mapConcurrently([...namespaces], async ([namespace, sets]) => {
     const pods = await podsBySet(cluster, namespace);
     return sets.flatMap((set) => stuckFinding(keyOf(set), setFacts(set, pods.get(set.metadata.name) ?? [])) ?? []);
   });

@@ -85,7 +85,7 @@ async function tryWays(context: WayContext, pod: Pod, request: Request): Promise
   };
 }
 
-export function isWebhookDown(error: unknown): error is TransientError {
+function isWebhookDown(error: unknown): error is TransientError {
   return error instanceof TransientError && error.message.includes('failed calling webhook');
 }
 

@@ -4,6 +4,7 @@ import type { Move } from '../../../core/progress/moves/index.ts';
 import type { Way } from '../../../core/rollout/fleet/index.ts';
 import { type Pod, recordOf } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
+import { TransientError } from '../../../core/std/errors.ts';
 import { moverKey, revisionKey } from '../../../core/workload/index.ts';
 import type { ClusterRequest } from '../../../ports/cluster.ts';
 import type { UpgradeListener } from '../move-warnings.ts';
@@ -14,9 +15,17 @@ import { PodMover } from './pod-mover.ts';
 function moverOfPod(faults: Faults, listener: UpgradeListener = {}) {
   const pod = new SimulatedPod(faults);
   const context = pod.context();
-  const rights = { mayPatch: true, hasInjector: true, hasQuota: true, oldImage: 'proxyv2:old' };
+  const rights = {
+    mayPatch: true,
+    hasInjector: true,
+    hasQuota: true,
+    oldImage: 'proxyv2:old',
+    onRestart: () => {},
+    error: undefined as Error | undefined,
+  };
   const send = async (request: ClusterRequest) => {
     if (request.method === 'PATCH' && !rights.mayPatch) return { status: 403, body: { message: 'denied' } };
+    if (JSON.stringify(request.body ?? '').includes('restartedMs')) rights.onRestart();
     if (!request.path.endsWith('dryRun=All')) return await context.cluster.send(request);
     if (request.method === 'PATCH') return { status: 200, body: {} };
     if (!rights.hasQuota) return { status: 403, body: { message: 'exceeded quota' } };
@@ -31,7 +40,7 @@ function moverOfPod(faults: Faults, listener: UpgradeListener = {}) {
     cluster: { ...context.cluster, send },
     isServed: () => true,
     readMeshes: async () => [],
-    readSelecting: async () => [],
+    readSelecting: () => (rights.error ? Promise.reject(rights.error) : Promise.resolve([])),
     readMetrics: async () => new Map(),
   });
   const { name, uid } = pod.metadata as Move['pod'];
@@ -146,6 +155,32 @@ test('if a pod whose bridge has crashed cannot get another one, its own proxy re
   const { labels = {}, annotations = {} } = pod.metadata;
   assert.deepEqual([recordOf(pod), labels[revisionKey], annotations[moverKey]], [undefined, 'old', undefined]);
   assert.deepEqual(pod.open, [15000]);
+});
+
+test('a pod whose bridge crashes after it has got the new image returns to its first proxy if the injector is down', async () => {
+  const { pod, move, rights } = moverOfPod({ kubeletLag: { ms: 20_000, isReported: true } });
+  const stop = new AbortController();
+  rights.onRestart = () => stop.abort(new Error('stopped'));
+  await assert.rejects(move({ to: 'new', reason: 'upgrade' }, undefined, stop.signal), /stopped/);
+  pod.crashBridge();
+  rights.hasInjector = false;
+  await assert.rejects(move({ reason: 'interrupted', to: 'new' }), /failed calling webhook/);
+  assert.deepEqual([recordOf(pod), pod.open], [undefined, [15000]]);
+});
+
+test('a pod whose bridge has crashed is repaired although a read keeps failing', async () => {
+  const { pod, move, rights } = await stoppedUpgrade();
+  pod.crashBridge();
+  rights.error = new TransientError('too large');
+  await assert.rejects(move({ reason: 'crashed', to: 'new' }), /too large/);
+  assert.deepEqual(pod.open, [15000]);
+});
+
+test('a repair whose proxy does not get ready is a failure', async () => {
+  const { pod, move, rights } = await stoppedUpgrade('upgrade', { isOwnBroken: true });
+  pod.crashBridge();
+  rights.hasQuota = false;
+  assert.match(JSON.stringify(await move({ reason: 'crashed', to: 'new' })), /"failed".*quota.*not get ready either/);
 });
 
 test('a pod whose bridge has crashed is repaired, even if the first requests to its proxy fail', async () => {

@@ -9,22 +9,24 @@ import {
   isOver,
   type Pod,
   recordOf,
+  unchangedProxy,
   usualPolicy,
 } from '../../../core/sidecar/handover/index.ts';
-import { UsageError } from '../../../core/std/errors.ts';
+import { TransientError, UsageError } from '../../../core/std/errors.ts';
 import { moverKey, replacedKey } from '../../../core/workload/index.ts';
 import type { DefectKind, MoveContext, Outcome, PodMove } from '../move-context.ts';
 import { movePod } from '../move-pod.ts';
 import type { UpgradeListener } from '../move-warnings.ts';
+import { ignoreRefusal } from '../new-pod.ts';
 import { PodClient } from '../pod-client.ts';
 import { ProvenProxies } from '../proven-proxies.ts';
 import { withWayOut } from '../refusals.ts';
 import { StartLimit } from '../start-limit.ts';
-import { chooseWay, isWebhookDown, refused, type WayContext } from './choose-way.ts';
+import { chooseWay, refused, type WayContext } from './choose-way.ts';
 import { LargeObjects, NoRoomError } from './large-objects.ts';
 import { moveByReplacing } from './move-by-replacing.ts';
 import { failed, gone, resultOf, withRevision } from './result.ts';
-import { abandonedMove, resumedRoute } from './resumed-move.ts';
+import { abandonedMove, chooseResumed } from './resumed-move.ts';
 import { type Failure, hasSecondWay, SecondWay } from './second-way.ts';
 import { SharedGates } from './shared-gates.ts';
 
@@ -118,30 +120,28 @@ export class PodMover {
   }
 
   async #resume(client: PodClient, pod: Pod, move: Move, options: Running): Promise<MoveResult> {
-    const { namespace, to: wanted, isRecalled = false } = move;
-    const request = { namespace, ways: ['in-place'], hasBegun: true } as const;
-    const { recorded, to, isRescue, continuesUpgrade } = resumedRoute(pod, move);
-    // No proxy serves such a pod, so it can wait neither for the injector nor for the end of a refusal.
-    const restartIfLost = (because: string) =>
-      hasLostBridge(pod) ? this.#inPlace(client, abandonedMove(pod, namespace, because), options) : undefined;
-    let choice = await chooseWay(options.context, pod, { ...request, to, isUrgent: isRescue }).catch(
-      async (error: unknown) => {
-        if (isWebhookDown(error)) await restartIfLost(error.message);
-        throw error;
-      },
-    );
-    // Otherwise a move that has been stopped would leave the pod on its bridge.
-    if (isRecalled && choice.kind === 'refused')
-      choice = await chooseWay(options.context, pod, { ...request, to: recorded });
+    const choice = await chooseResumed(options.context, pod, move).catch(async (error: unknown) => {
+      if (hasLostBridge(pod) && (error instanceof TransientError || error instanceof UsageError))
+        await this.#repair(client, pod, { ...move, because: error.message }, options);
+      throw error;
+    });
     if (choice.kind === 'in-place')
-      return withRevision(
-        await this.#inPlaceOrFirst(client, { ...choice.move, continuesUpgrade }, options),
-        choice.move,
-        wanted,
-      );
-    if (choice.kind === 'refused' && (await restartIfLost(choice.because)) !== undefined) return choice;
+      return withRevision(await this.#inPlaceOrFirst(client, choice.move, options), choice.move, move.to);
+    if (choice.kind === 'refused' && hasLostBridge(pod)) {
+      const because = `${choice.because}. Its second proxy had ended, so the mover has restarted its own one`;
+      const result = await this.#repair(client, pod, { ...move, because }, options);
+      const hasNewFailure = result.kind === 'failed' && result.because !== because;
+      return hasNewFailure ? result : { ...choice, because };
+    }
     await client.mark(choice.kind === 'refused' || hasRunningBridge(pod) ? 'bridged' : null);
     return choice.kind === 'replace' ? gone : choice;
+  }
+
+  /** No proxy serves the pod, so it cannot wait. If its own proxy has the new image already, a restart would need the new control plane. */
+  async #repair(client: PodClient, pod: Pod, cause: Parameters<typeof abandonedMove>[1], options: Running) {
+    const hasNewImage = unchangedProxy(pod) === undefined;
+    const restored = hasNewImage ? this.#restoreFirst(client, pod, cause.namespace, options) : undefined;
+    return (await restored?.catch(ignoreRefusal)) ?? (await this.#inPlace(client, abandonedMove(pod, cause), options));
   }
 
   /** A rescue that fails with a newer image of the pod's first revision gets a second try with its first image. */

@@ -11,7 +11,7 @@ import {
   usesCniPlugin,
 } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
-import { inBatches } from '../in-batches.ts';
+import { mapConcurrently } from '../map-concurrently.ts';
 import { podsPath } from '../pods.ts';
 import { warnOfSkippedChecks } from '../warn-of-skipped-checks.ts';
 import { readByWorkload } from '../workload-problems.ts';
@@ -37,7 +37,7 @@ export async function readRunningPodProblems(
   const unique = new Map(sorted.map((each) => [`${each.namespace} ${each.to}`, each]));
   const all = await readByWorkload(
     cluster,
-    await inBatches([...unique.values()], (each) => searchOf(each, kinds, trials)),
+    await mapConcurrently([...unique.values()], (each) => searchOf(each, kinds, trials)),
   );
   const problems = all
     .flatMap(({ workload: path, found }) => ('code' in found ? { ...found, path } : []))

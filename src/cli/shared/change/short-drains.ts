@@ -18,7 +18,7 @@ import {
 } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
 import { dryRunGuarded, type Guard } from '../dry-run-pod.ts';
-import { inBatches } from '../in-batches.ts';
+import { mapConcurrently } from '../map-concurrently.ts';
 import { isUnlabelled, type Trials } from './trials.ts';
 
 /** The parts of a pod that decide when its proxy ends. */
@@ -63,7 +63,7 @@ export async function readShortDrains(
   trials: Trials,
 ): Promise<readonly Problem[]> {
   const groups = Map.groupBy(sleepers, ({ probe }) => JSON.stringify(probe));
-  const found = (await inBatches([...groups.values()], (group) => tryGroup(cluster, group, trials))).flat();
+  const found = (await mapConcurrently([...groups.values()], (group) => tryGroup(cluster, group, trials))).flat();
   return Array.from(Map.groupBy(found, ({ probe, risk }) => `${probe.revision} ${risk.message}`).values(), (some) => {
     const { probe, risk } = some[0] as (typeof some)[number];
     const names = listNames([...new Set(some.map(({ workload }) => workload))], 20);
@@ -78,11 +78,14 @@ async function tryGroup(cluster: ApiServer, group: readonly NamedSleeper[], tria
   const usual = await inject(cluster, probe, trials.namespacesFor(probe.revision));
   const message = earlyEndOf(usual ?? {})?.message;
   const affected = group.filter(({ known }) => message !== undefined && known !== message);
-  const found = await inBatches([...Map.groupBy(affected, ({ namespace }) => namespace)], async ([namespace, some]) => {
-    const own = await inject(cluster, probe, isUnlabelled(trials, namespace) ? [namespace] : []);
-    const risk = earlyEndOf(own ?? usual ?? {});
-    return some.flatMap((each) => (risk === undefined || risk.message === each.known ? [] : { ...each, risk }));
-  });
+  const found = await mapConcurrently(
+    [...Map.groupBy(affected, ({ namespace }) => namespace)],
+    async ([namespace, some]) => {
+      const own = await inject(cluster, probe, isUnlabelled(trials, namespace) ? [namespace] : []);
+      const risk = earlyEndOf(own ?? usual ?? {});
+      return some.flatMap((each) => (risk === undefined || risk.message === each.known ? [] : { ...each, risk }));
+    },
+  );
   return found.flat();
 }
 

@@ -28,8 +28,8 @@ import {
 } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
 import type { Sidecar } from '../dry-run-pod.ts';
-import { inBatches } from '../in-batches.ts';
 import { isForbidden, list, listIfServed } from '../list-objects.ts';
+import { mapConcurrently } from '../map-concurrently.ts';
 import { podsPath } from '../pods.ts';
 
 interface NextSidecar {
@@ -61,7 +61,7 @@ async function findGrowth(cluster: ApiServer, next: readonly NextSidecar[]): Pro
     read('LimitRange', 'limitranges'),
   ]);
   const limited = next.filter(({ namespace }) => quotas.has(namespace) || ranges.has(namespace));
-  const found = await inBatches(limited, async (each): Promise<readonly Problem[]> => {
+  const found = await mapConcurrently(limited, async (each): Promise<readonly Problem[]> => {
     const { namespace, to } = each;
     const path = podsPath(notEnded, namespace);
     const pods = await list(cluster, path, undefined, (pod) => changeOf(asObject(pod), each));

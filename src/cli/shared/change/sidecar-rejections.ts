@@ -7,8 +7,8 @@ import { listNames } from '../../../core/std/list-names.ts';
 import { admitHint, injectionStatusKey } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
 import { dryRunWith, type Sidecar } from '../dry-run-pod.ts';
-import { inBatches } from '../in-batches.ts';
 import { list, noneIfForbidden } from '../list-objects.ts';
+import { mapConcurrently } from '../map-concurrently.ts';
 import { enforcesPodSecurity, podSecurityLevel } from '../pod-security.ts';
 import { readGrowth } from './sidecar-growth.ts';
 import { isInjectorFailure, missingRight, passingFailure, type RevisionChange, type Trials } from './trials.ts';
@@ -28,7 +28,7 @@ export async function readSidecarRejections(
   { sidecarOf, labels }: Trials,
 ): Promise<SidecarRejections> {
   const open = new Map(changes.map((each) => [`${each.namespace} ${each.to}`, each]));
-  const results = await inBatches([...open.values()], async (change) => {
+  const results = await mapConcurrently([...open.values()], async (change) => {
     const attempt = (pod: Partial<Sidecar>) => tryChange(cluster, change, sidecarOf, pod);
     const isRestricted = podSecurityLevel(labels.get(change.namespace) ?? {}) === 'restricted';
     const need = isRestricted ? await needsOwnProfile(cluster, change.namespace) : 'no';

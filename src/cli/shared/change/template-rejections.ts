@@ -5,7 +5,7 @@ import { listNames } from '../../../core/std/list-names.ts';
 import { type Labels, templatesKey } from '../../../core/workload/index.ts';
 import type { ApiServer } from '../../../ports/cluster.ts';
 import { dryRunSidecar, dryRunWith } from '../dry-run-pod.ts';
-import { inBatches } from '../in-batches.ts';
+import { mapConcurrently } from '../map-concurrently.ts';
 import { enforcesPodSecurity, podSecurityLevel } from '../pod-security.ts';
 import { isUnlabelled, passingFailure, type Trials } from './trials.ts';
 
@@ -39,7 +39,7 @@ export async function readTemplateRejections(
   const groups = Map.groupBy(custom, ({ customInjection, from, to, namespace }) =>
     JSON.stringify([customInjection, from, to, podSecurityLevel(trials.labels.get(namespace) ?? {})]),
   );
-  const results = await inBatches([...groups.values()], async (group) => {
+  const results = await mapConcurrently([...groups.values()], async (group) => {
     const workloads = [...new Set(group.map(({ workload }) => workload))];
     const user = group[0] as TemplateUser;
     const found = await compare(user, (to) => tryTemplates(cluster, { ...user, to }, trials));

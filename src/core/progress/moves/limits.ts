@@ -66,8 +66,8 @@ export function longWaiting(waves: readonly Wave[], nowMs: number): ReadonlySet<
 
 /**
  * Slow start: three pods try a revision at a time. Each workload that has succeeded lately adds a place, and failures take places away.
- * One success proves little, because that pod may have no readiness probe, and failures take longer. Slow moves do not count.
- * Neither do urgent moves, because a tenant can begin any number of them with a hold.
+ * One success proves little, because that pod may have no readiness probe, and failures take longer. Slow moves take no place.
+ * Urgent moves neither take nor add one, because a tenant can begin any number of them with a hold.
  */
 export function slowStartTest({ stops, successes, waves }: Results, nowMs: number) {
   const waiting = longWaiting(waves, nowMs);

@@ -720,6 +720,13 @@ test('the moves of a hold take no places of a slow start', () => {
   assert.equal(cluster.pass().filter((uid) => uid.startsWith('shop/')).length, 3);
 });
 
+test('the successes of a hold add no places to a slow start', () => {
+  const cluster = new Cluster({}, workloads(9, 'held'));
+  cluster.succeed(1);
+  for (const pod of workloads(20, 'shop')) cluster.put(pod, older);
+  assert.equal(cluster.pass().length, 3);
+});
+
 test('successes double the moves at a time also across many namespaces', () => {
   const pods = Array.from({ length: 30 }, (_, i) => workloads(2, `n${i}`)).flat();
   assert.deepEqual(new Cluster({}, pods).succeed(3), [3, 6, 12]);

@@ -126,7 +126,8 @@ export function endMove(schedule: Schedule, move: Move, result: MoveResult, nowM
     ...markDraining(schedule, move, false),
     running: schedule.running.filter((each) => each !== move),
     tried: new Map([...schedule.tried, ...keys.map((each) => [each, next] as const)]),
-    successes: result.kind === 'moved' ? withSuccess(schedule.successes, move, nowMs) : schedule.successes,
+    successes:
+      result.kind === 'moved' && !isUrgent(move) ? withSuccess(schedule.successes, move, nowMs) : schedule.successes,
     stops: stopsAfter(schedule.stops, move, result, nowMs),
   };
 }

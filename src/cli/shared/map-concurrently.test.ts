@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { inBatches } from './in-batches.ts';
+import { mapConcurrently } from './map-concurrently.ts';
 
 const items = Array.from({ length: 30 }, (_, i) => i);
 
@@ -12,13 +12,13 @@ test('a slow item delays no other, and the results keep their order', async () =
     await (item === 0 ? last.promise : nextTurn());
     return item;
   };
-  assert.deepEqual(await inBatches(items, work), items);
+  assert.deepEqual(await mapConcurrently(items, work), items);
 });
 
 test('ten items run at a time, and none begins after a failure', async () => {
   let begun = 0;
   const work = () => (begun++ === 0 ? Promise.reject(new Error('first')) : nextTurn());
-  await assert.rejects(inBatches(items, work), /first/);
+  await assert.rejects(mapConcurrently(items, work), /first/);
   await nextTurn();
   assert.equal(begun, 10);
 });
