@@ -21,7 +21,7 @@ export async function readAutoscalerWarnings(
   return [{ code: 'move-scales', severity: 'warning', path: namespace, message, hint }];
 }
 
-/** The workload of an autoscaler that measures whole pods, if it has one of `pods`. Other names can be megabytes long. */
+/** The autoscaler's workload, if it measures whole pods and scales one of `pods`. Other targets are dropped, because their names can be huge. */
 function targetOf(autoscaler: JsonObject, pods: readonly string[]): string | undefined {
   const spec = objectAt(autoscaler, 'spec');
   const measuresPods = objectsAt(spec, 'metrics').some(({ type }) => type === 'Resource');

@@ -19,7 +19,10 @@ export interface PodMove extends PodName, Direction {
   readonly isRescue?: boolean;
   /** The mover continues an upgrade of an earlier leader. If that has failed, it is not repeated. */
   readonly continuesUpgrade?: boolean;
-  /** Why the move has failed before this call. No bridge starts then, and a closed proxy restarts. `destination` is then not trusted. */
+  /**
+   * Why the move has failed before this call. The call then starts no bridge, and restarts the pod's own proxy if that is closed.
+   * Its `destination` comes from annotations that a tenant can forge, so the failure must not affect other pods.
+   */
   readonly failure?: string;
   /** On its way back, a gateway may lose ports and hosts (`--allow-config-loss`). */
   readonly mayLoseHosts?: boolean;

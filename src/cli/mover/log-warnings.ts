@@ -9,7 +9,7 @@ import { checkPod, readInPlaceWarnings } from './in-place-warnings.ts';
 
 const forgetMs = 3_600_000;
 
-/** The function checks one pod of each workload in an hour. It never rejects. */
+/** Returns a function that logs the warnings of each workload at most once an hour. That function never rejects. */
 export function warningLogger(context: Access & { readonly log: Log; readonly nowMs: () => number }) {
   const { cluster, log, nowMs } = context;
   const newHour = () => ({ sinceMs: nowMs(), keys: new Set<string>(), readSlowClients: newSlowClientsReader(cluster) });

@@ -84,7 +84,7 @@ test('the dry run warns of what a move in place can cut, but not of an edit that
   assert.equal(await codesOf('replace'), null);
 });
 
-test('the dry run checks all workloads, and after the first 50 joins those with the same way', async () => {
+test('the dry run checks all workloads, and after 50 rows it groups them by their way', async () => {
   const { output } = await printBoth('upgrade', ['in-place'], [...Array(60).fill('old'), 'gone']);
   assert.match(
     output,

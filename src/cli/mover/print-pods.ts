@@ -21,7 +21,7 @@ import { table, writeLine, writeProblems } from '../shared/print.ts';
 import { showProgress } from '../shared/progress-line.ts';
 import { checkPod, readInPlaceWarnings } from './in-place-warnings.ts';
 
-/** Further workloads share a row if they have the same revisions and the same way. */
+/** After this many rows, workloads share a row if they have the same revisions and the same way. */
 const singleRows = 50;
 
 /** Returns the pods that have to move. */

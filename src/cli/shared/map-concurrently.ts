@@ -2,7 +2,7 @@
 
 const atOnce = 10;
 
-/** The results are in the order of the items. A slow item delays no other one, and after a failure no further item begins. */
+/** The results are in the order of the items. A slow item does not delay the others. After a failure, no further item begins. */
 export async function mapConcurrently<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<readonly R[]> {
   const results: R[] = [];
   // The first failure closes this generator for all workers.

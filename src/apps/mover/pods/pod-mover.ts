@@ -128,7 +128,7 @@ export class PodMover {
     if (choice.kind === 'in-place')
       return withRevision(await this.#inPlaceOrFirst(client, choice.move, options), choice.move, move.to);
     if (choice.kind === 'refused' && hasLostBridge(pod)) {
-      const because = `${choice.because}. Its second proxy had ended, so the mover has restarted its own one`;
+      const because = `${choice.because}. Its second proxy had ended, so the mover has restarted the pod's own proxy`;
       const result = await this.#repair(client, pod, { ...move, because }, options);
       const hasNewFailure = result.kind === 'failed' && result.because !== because;
       return hasNewFailure ? result : { ...choice, because };
@@ -137,7 +137,7 @@ export class PodMover {
     return choice.kind === 'replace' ? gone : choice;
   }
 
-  /** No proxy serves the pod, so it cannot wait. If its own proxy has the new image already, a restart would need the new control plane. */
+  /** Gives a pod without a proxy its own one back. A pod that has the new image gets its first proxy, because the new istiod may be down. */
   async #repair(client: PodClient, pod: Pod, cause: Parameters<typeof abandonedMove>[1], options: Running) {
     const hasNewImage = unchangedProxy(pod) === undefined;
     const restored = hasNewImage ? this.#restoreFirst(client, pod, cause.namespace, options) : undefined;

@@ -1,4 +1,4 @@
-// Where a pod goes whose move has begun earlier.
+// Decides how the mover continues or abandons a move that has begun earlier.
 import type { Move } from '../../../core/progress/moves/index.ts';
 import { addressKey, type Pod, recordOf } from '../../../core/sidecar/handover/index.ts';
 import { proxyRevision, revisionName } from '../../../core/workload/index.ts';
@@ -25,7 +25,7 @@ export async function chooseResumed(
   return choice.kind === 'in-place' ? { ...choice, move: { ...choice.move, continuesUpgrade } } : choice;
 }
 
-/** The recorded move as one that has failed. It starts no bridge, and restarts the pod's own proxy with the image that this has. */
+/** Returns the recorded move, marked as failed. It starts no bridge, and restarts the pod's own proxy with its present image. */
 export function abandonedMove(
   pod: Pod,
   { namespace, because: failure }: Readonly<Record<'namespace' | 'because', string>>,
