@@ -15,8 +15,8 @@ test('a usual list takes one request, and a long one is read in short pages', as
 
 test('a list that would use up the memory fails', () =>
   assert.rejects(
-    listAt(largeObjects(1200, 70, { text: 'a'.repeat(60_000) }).cluster, '/pods', whole),
-    /more than 64 MiB/,
+    listAt(largeObjects(1200, 70, { text: 'a'.repeat(60_000) }).cluster, '/namespaces/big/pods', whole),
+    /namespace big need more than 64 MiB/,
   ));
 
 test('an object with many values fails a list only if these are kept', async () => {

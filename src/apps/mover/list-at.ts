@@ -5,8 +5,8 @@ import { type JsonObject, nameOf, objectAt, textAt } from '../../core/std/json.t
 import { keptBytes } from '../../core/std/kept-bytes.ts';
 import type { ApiServer, ClusterRequest, ClusterResponse } from '../../ports/cluster.ts';
 import { Pager } from '../shared/pager.ts';
+import { keptCopies } from './kept-copies.ts';
 import { bodyOf } from './pod-client.ts';
-import { sharedCopy } from './shared-copy.ts';
 
 interface List {
   readonly items?: readonly JsonObject[];
@@ -16,8 +16,6 @@ interface List {
 /** Returns what is needed of an object; undefined if nothing is. */
 export type Keep<T> = (object: JsonObject) => T | undefined;
 
-/** This is enough for several thousand pods. */
-const maxListMiB = 64;
 /** Many moves keep lists at the same time, so a few objects must not fill a list. */
 const maxObjectKiB = 64;
 
@@ -25,17 +23,16 @@ const maxObjectKiB = 64;
 export async function listAt<T>(cluster: ApiServer, path: string, keep: Keep<T>): Promise<readonly T[]> {
   const request = { method: 'GET', path } as const;
   const objects: T[] = [];
-  let bytes = 0;
+  const [, namespace = ''] = /\/namespaces\/([^/]+)\//.exec(path) ?? [];
   // Returns the token of the next page. A page in a variable would stay in memory during the next request.
   const take = (response: ClusterResponse): string => {
     const { items, metadata } = (bodyOf(request, response) ?? {}) as List;
     for (const item of items ?? []) {
       const kept = keep(item);
       if (kept === undefined) continue;
-      bytes += checkedBytes(kept, `GET ${path}: ${nameOf(objectAt(item, 'metadata'))}`);
-      if (bytes > maxListMiB * 2 ** 20)
-        throw new TransientError(`GET ${path}: the objects have more than ${maxListMiB} MiB`);
-      objects.push(sharedCopy(textAt(objectAt(item, 'metadata'), 'uid'), kept));
+      const own = objectAt(item, 'metadata');
+      const bytes = checkedBytes(kept, `GET ${path}: ${nameOf(own)}`);
+      objects.push(keptCopies.keep(kept, { namespace, uid: textAt(own, 'uid'), bytes }));
     }
     return metadata?.continue ?? '';
   };

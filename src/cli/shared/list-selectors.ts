@@ -1,6 +1,8 @@
 // Lists the objects of some types, and returns their selectors by revision.
+import { keptCopies } from '../../apps/mover/kept-copies.ts';
 import { leanSelectingOf } from '../../core/admission/injectors/index.ts';
-import { asObject, objectAt } from '../../core/std/json.ts';
+import { asObject, objectAt, textAt } from '../../core/std/json.ts';
+import { keptBytes } from '../../core/std/kept-bytes.ts';
 import { listPath, type ObjectType, type Selecting } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { leanMetadata } from './lean-metadata.ts';
@@ -26,7 +28,8 @@ export async function listSelectors(
     const path = listPath(type, namespace) + query;
     const keep = (item: unknown): readonly Selecting[] => {
       const metadata = leanMetadata(objectAt(asObject(item), 'metadata'));
-      return leanSelectingOf({ ...asObject(item), apiVersion, kind, metadata });
+      const all = leanSelectingOf({ ...asObject(item), apiVersion, kind, metadata });
+      return namespace === undefined ? all : limited(all, namespace, item);
     };
     try {
       return ((await listIfServed(cluster, path, undefined, keep)) ?? []).flat();
@@ -39,6 +42,12 @@ export async function listSelectors(
     }
   });
   return (await Promise.all(lists)).flat();
+}
+
+/** Each move keeps the selectors of its namespace. Lists of all namespaces have no limit, because one tenant would make them fail for everyone. */
+function limited(all: readonly Selecting[], namespace: string, item: unknown): readonly Selecting[] {
+  const uid = textAt(objectAt(asObject(item), 'metadata'), 'uid');
+  return all.map((each, i) => keptCopies.keep(each, { namespace, uid: uid && `${uid}/${i}`, bytes: keptBytes(each) }));
 }
 
 /** RBAC also forbids types that the cluster does not serve. By default, every account may read which ones it serves. */

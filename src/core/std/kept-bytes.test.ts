@@ -10,3 +10,7 @@ test('deep values do not overflow the stack', () => {
   const levels = 100_000;
   assert.equal(keptBytes(JSON.parse(`${'{"a":'.repeat(levels)}1${'}'.repeat(levels)}`)), levels * 65);
 });
+
+test('a text with a character beyond Latin-1 counts twice', () => {
+  assert.deepEqual(['äbc', 'ābc'].map(keptBytes), [3, 6]);
+});

@@ -8,12 +8,17 @@ export function keptBytes(value: unknown): number {
   let bytes = 0;
   for (const pending = [value]; pending.length > 0; ) {
     const next = pending.pop();
-    if (typeof next === 'string') bytes += next.length;
+    if (typeof next === 'string') bytes += textBytes(next);
     if (typeof next !== 'object' || next === null) continue;
     for (const [key, inner] of Object.entries(next)) {
-      bytes += fieldBytes + key.length;
+      bytes += fieldBytes + textBytes(key);
       pending.push(inner);
     }
   }
   return bytes;
+}
+
+/** One character beyond Latin-1 doubles the size of a whole string. */
+function textBytes(text: string): number {
+  return /[\u0100-\uffff]/.test(text) ? 2 * text.length : text.length;
 }
