@@ -1,5 +1,6 @@
 // Warnings about a pod that can move: what will undo the move, what stays, and requests that the move cannot see.
 import type { Pending } from '../../core/progress/moves/index.ts';
+import type { Way } from '../../core/rollout/fleet/index.ts';
 import { pinnedProblems } from '../../core/rollout/reach/index.ts';
 import {
   backupRisks,
@@ -25,15 +26,16 @@ import { readRollOut } from './restart-obstacles.ts';
 import { readRevertedServices } from './reverted-services.ts';
 import { readEntryObstacle } from './service-entries.ts';
 
-/** A pod that can move in place, with its workload. */
-export interface InPlace extends Pick<Pending, 'namespace' | 'kind' | 'name' | 'from' | 'to'> {
+/** A pod that can move, with its workload. */
+export interface Movable extends Pick<Pending, 'namespace' | 'kind' | 'name' | 'from' | 'to'> {
   readonly pod: Pod;
+  readonly way: Way;
   readonly warnings: readonly Problem[];
 }
 
 export interface UpgradeListener {
-  /** Called before an upgrade in place. The move waits for it, so that the limits of moves also apply to its reads. */
-  readonly onUpgrade?: (move: InPlace) => Promise<void>;
+  /** Called before an upgrade. The move waits for it, so that the limits of moves also apply to its reads. */
+  readonly onUpgrade?: (move: Movable) => Promise<void>;
 }
 
 interface Request {

@@ -2,7 +2,7 @@
 
 import { ProxyQuestions } from '../../apps/mover/ask-proxy.ts';
 import { readAutoscalerWarnings } from '../../apps/mover/autoscalers.ts';
-import type { InPlace } from '../../apps/mover/move-warnings.ts';
+import type { Movable } from '../../apps/mover/move-warnings.ts';
 import { type Access, PodClient } from '../../apps/mover/pod-client.ts';
 import { skipIfTransient } from '../../apps/shared/skipped-check.ts';
 import { type DrainingListeners, listenersOf } from '../../core/sidecar/handover/index.ts';
@@ -19,7 +19,10 @@ export interface CheckedPod {
   readonly warnings: readonly Problem[];
 }
 
-export async function checkPod(access: Access, { namespace, from, to, pod, warnings }: InPlace): Promise<CheckedPod> {
+export async function checkPod(
+  access: Access,
+  { namespace, from, to, pod, warnings }: Omit<Movable, 'way'>,
+): Promise<CheckedPod> {
   const { name } = pod.metadata;
   const proxy = new ProxyQuestions(new PodClient(access, { namespace, name }), pod);
   const listeners = [from, to].flatMap((each) => listenersOf(pod, each));
@@ -41,7 +44,8 @@ export async function readInPlaceWarnings(
   return joinPaths(problems);
 }
 
-function joinPaths(problems: readonly Problem[]): readonly Problem[] {
+/** Equal warnings become one. */
+export function joinPaths(problems: readonly Problem[]): readonly Problem[] {
   const groups = Map.groupBy(problems, ({ code, message, hint }) => JSON.stringify([code, message, hint]));
   return [...groups.values()].flatMap((same) => {
     const paths = [...new Set(same.flatMap(({ path }) => path ?? []))];

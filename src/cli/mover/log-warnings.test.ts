@@ -11,8 +11,9 @@ const move = {
   from: 'a',
   to: 'b',
   pod: injectedPod('a'),
+  way: 'in-place',
   warnings,
-};
+} as const;
 
 function logger(send: () => Promise<object>, nowMs = () => 0) {
   const lines: string[] = [];

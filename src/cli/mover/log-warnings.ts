@@ -1,6 +1,6 @@
-// Logs the warnings of an upgrade in place.
+// Logs the warnings of an upgrade.
 
-import type { InPlace } from '../../apps/mover/move-warnings.ts';
+import type { Movable } from '../../apps/mover/move-warnings.ts';
 import type { Access } from '../../apps/mover/pod-client.ts';
 import { workloadKey } from '../../core/rollout/inventory/index.ts';
 import type { Log } from '../../ports/log.ts';
@@ -14,9 +14,11 @@ export function warningLogger(context: Access & { readonly log: Log; readonly no
   const { cluster, log, nowMs } = context;
   const newHour = () => ({ sinceMs: nowMs(), keys: new Set<string>(), readSlowClients: newSlowClientsReader(cluster) });
   let hour = newHour();
-  const read = async (move: InPlace) =>
-    await readInPlaceWarnings(cluster, [await checkPod(context, move)], hour.readSlowClients);
-  return async (move: InPlace): Promise<void> => {
+  const read = async (move: Movable) =>
+    move.way === 'replace'
+      ? move.warnings
+      : await readInPlaceWarnings(cluster, [await checkPod(context, move)], hour.readSlowClients);
+  return async (move: Movable): Promise<void> => {
     if (nowMs() - hour.sinceMs >= forgetMs) hour = newHour();
     const fields = { workload: workloadKey(move), to: move.to };
     const key = JSON.stringify(fields);

@@ -1,6 +1,6 @@
 // What `fairway mover serve --dry-run` prints about pods: when each workload would begin to move, and in which way.
 
-import type { InPlace } from '../../apps/mover/move-warnings.ts';
+import type { Movable } from '../../apps/mover/move-warnings.ts';
 import { sendTo } from '../../apps/mover/pod-client.ts';
 import { chooseWay, type WayContext } from '../../apps/mover/pods/choose-way.ts';
 import type { LeadContext } from '../../apps/mover/pods/lead.ts';
@@ -11,7 +11,7 @@ import { forecastMoves, isUrgent, type MoveRules, type Pending, stopKey } from '
 import type { Way } from '../../core/rollout/fleet/index.ts';
 import { workloadKey } from '../../core/rollout/inventory/index.ts';
 import { dropsHbone, type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
-import { TransientError, UsageError } from '../../core/std/errors.ts';
+import { type Problem, TransientError, UsageError } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import { pluralize } from '../../core/std/pluralize.ts';
 import { replacedKey } from '../../core/workload/index.ts';
@@ -19,7 +19,7 @@ import type { Io } from '../shared/io.ts';
 import { mapConcurrently } from '../shared/map-concurrently.ts';
 import { table, writeLine, writeProblems } from '../shared/print.ts';
 import { showProgress } from '../shared/progress-line.ts';
-import { checkPod, readInPlaceWarnings } from './in-place-warnings.ts';
+import { checkPod, joinPaths, readInPlaceWarnings } from './in-place-warnings.ts';
 
 /** After this many rows, workloads share a row if they have the same revisions and the same way. */
 const singleRows = 50;
@@ -72,18 +72,23 @@ async function checkAll(context: WayContext, moves: readonly Row[], ways: readon
     return row;
   });
   const inPlace = checked.flatMap(({ pod }) => pod ?? []);
-  return { checked, warnings: await readInPlaceWarnings(context.cluster, inPlace) };
+  const ofReplaced = joinPaths(checked.flatMap((each) => each.ofReplaced));
+  return { checked, warnings: [...(await readInPlaceWarnings(context.cluster, inPlace)), ...ofReplaced] };
 }
 
 async function checkRow(context: WayContext, { pending, atMs, count, failure }: Row, ways: readonly Way[]) {
   const route = pending.from === pending.to ? `moving to ${pending.to}` : `${pending.from} → ${pending.to}`;
-  const { text, inPlace }: Described = failure
+  const {
+    text,
+    inPlace,
+    ofReplaced = [],
+  }: Described = failure
     ? { text: `failed: ${failure.message}` }
     : await wayOf(context, pending, ways).catch(describeError);
   // The edit may not have reached Krispr yet, so new pods may still get the old revision.
   const warnings = inPlace?.warnings.filter(({ code }) => code !== 'move-undone') ?? [];
   const pod = inPlace && (await checkPod(context, { ...pending, pod: inPlace.pod, warnings }));
-  return { atMs, workload: workloadKey(pending), count, route, way: text, pod };
+  return { atMs, workload: workloadKey(pending), count, route, way: text, pod, ofReplaced };
 }
 
 function cellsOf(group: readonly Awaited<ReturnType<typeof checkRow>>[]): readonly string[] {
@@ -95,7 +100,8 @@ function cellsOf(group: readonly Awaited<ReturnType<typeof checkRow>>[]): readon
 
 interface Described {
   readonly text: string;
-  readonly inPlace?: Pick<InPlace, 'pod' | 'warnings'> | undefined;
+  readonly inPlace?: Pick<Movable, 'pod' | 'warnings'> | undefined;
+  readonly ofReplaced?: readonly Problem[];
 }
 
 async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]): Promise<Described> {
@@ -126,7 +132,7 @@ async function describeWay(
   request: Parameters<typeof chooseWay>[2],
 ): Promise<Described> {
   const choice = await chooseWay(context, pod, request);
-  if (choice.kind === 'replace') return { text: describeReplace(pod) };
+  if (choice.kind === 'replace') return { text: describeReplace(pod), ofReplaced: choice.warnings };
   const present =
     choice.kind === 'in-place'
       ? { text: choice.kind, inPlace: { pod, warnings: choice.warnings } }
@@ -136,7 +142,9 @@ async function describeWay(
   if (isSettled || !request.ways.includes('replace')) return present;
   const after = await chooseWay(context, pod, { ...request, assumesEdit: true });
   if (after.kind !== 'replace') return present;
-  return { ...present, text: `${present.text}; once new pods get ${request.to}: ${describeReplace(pod)}` };
+  const text = `${present.text}; once new pods get ${request.to}: ${describeReplace(pod)}`;
+  // A move in place has the same warnings, and more.
+  return { ...present, text, ofReplaced: choice.kind === 'in-place' ? [] : after.warnings };
 }
 
 /** One tenant's objects can make its reads fail. The mover then tries again, and moves the other workloads. */

@@ -51,7 +51,7 @@ const rows: readonly Row[] = [
       spec: { podSelector: { matchExpressions: [{ key: 'istio.io/rev', operator: 'NotIn', values: ['a'] }] } },
     },
     undefined,
-    /^replace$/,
+    /^replace,selector-gains-pods$/,
   ],
   ['a Service that selects a revision tag, which the new pod keeps', service('prod'), 'prod', /^replace$/],
 ];
@@ -60,7 +60,8 @@ for (const [what, object, tag, expected, isUrgent = false] of rows)
   test(`the way replace checks ${what}`, async () => {
     const { pod, context } = replaceable(injected('b', '1.26.0', tag), tag, selectingOf(object));
     const choice = await chooseWay(context, pod, { namespace: 'shop', to: 'b', ways: ['replace'], isUrgent });
-    assert.match('because' in choice ? choice.because : choice.kind, expected);
+    const codes = 'warnings' in choice ? choice.warnings.map(({ code }) => code) : [];
+    assert.match('because' in choice ? choice.because : [choice.kind, ...codes].join(), expected);
   });
 
 for (const [plural, track, expected] of [

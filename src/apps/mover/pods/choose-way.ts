@@ -8,7 +8,6 @@ import {
   proxyOf,
   type Refusal,
   recordOf,
-  rollOutHint,
 } from '../../../core/sidecar/handover/index.ts';
 import { type Problem, TransientError, UsageError } from '../../../core/std/errors.ts';
 import { withoutForeign } from '../../../core/workload/index.ts';
@@ -20,6 +19,7 @@ import { withWayOut } from '../refusals.ts';
 import { replaceRefusal, youngLabel } from '../replace-pod.ts';
 import { podReader, readReplicaRefusal } from '../replicas.ts';
 import { type MeshSource, readTrustRefusal } from '../trust-refusal.ts';
+import { refusalInPlace, refusalToReplace } from './warning-refusals.ts';
 
 export interface WayContext extends Access, MeshSource {
   readonly nowMs: () => number;
@@ -52,7 +52,7 @@ interface Request {
 
 type Choice =
   | { readonly kind: 'in-place'; readonly move: PodMove; readonly warnings: readonly Problem[] }
-  | { readonly kind: 'replace' }
+  | { readonly kind: 'replace'; readonly warnings: readonly Problem[] }
   | Exclude<MoveResult, { readonly kind: 'moved' }>;
 
 export async function chooseWay(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
@@ -108,7 +108,7 @@ async function tryInPlace(context: WayContext, pod: Pod, request: Request): Prom
   if (prepared.kind === 'current') return { kind: 'later', because: `it has the proxy of ${to}` };
   if (prepared.kind === 'refused') return refused('in-place', prepared.refusal);
   const refusal =
-    warningRefusal(prepared.warnings, request, isBack) ??
+    refusalInPlace(prepared.warnings, request, isBack) ??
     (hasBegun ? undefined : await readReplicaRefusal(pod, prepared.move, podReader(cluster, namespace)));
   if (refusal !== undefined) return refused('in-place', refusal);
   return { kind: 'in-place', move: { ...prepared.move, uid: pod.metadata.uid }, warnings: prepared.warnings };
@@ -123,23 +123,15 @@ async function readNamespaceFacts(context: WayContext, request: Request) {
   };
 }
 
-/** `fairway move` only warns of a bridge that stays, because a person reads its output. */
-function warningRefusal(warnings: readonly Problem[], request: Request, isBack: boolean): Refusal | undefined {
-  const lost = isBack ? undefined : warnings.find(({ code }) => code === 'config-loses-pods');
-  if (lost !== undefined) return configRefusal(lost, request);
-  if (request.isUrgent === true || request.hasBegun === true) return undefined;
-  const reverted = isBack ? undefined : warnings.find(({ code }) => code === 'service-reverted');
-  if (reverted !== undefined) return { because: reverted.message, hint: reverted.hint ?? '' };
-  const stays = warnings.find(({ code }) => code === 'bridge-stays');
-  if (stays?.hint === rollOutHint) return { because: stays.message, hint: rollOutHint };
-  return stays && { because: stays.message, hint: `restart the workload${adviceToAdd.replace}` };
-}
-
 async function tryReplace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
   // Its successor would probably not get ready either, and occupy a place until the deadline.
   if (request.isForward === true && !isPodReady(pod))
     return refused('replace', { because: 'it is not ready', hint: 'repair the workload, or restart it' });
-  const checkNewPod = (created: Pod) => lossRefusal(context, { pod, created }, request);
+  let warnings: readonly Problem[] = [];
+  const checkNewPod = async (created: Pod) => {
+    warnings = await readLosses(context, pod, created, request);
+    return refusalToReplace(warnings, request, goesBack(pod, request));
+  };
   const { remutateAfterMs } = request;
   const young = remutateAfterMs === undefined ? undefined : { remutateAfterMs, nowMs: context.nowMs() };
   const refusal = await replaceRefusal(context.cluster, pod, { ...request, young, checkNewPod }).catch(
@@ -150,34 +142,13 @@ async function tryReplace(context: WayContext, pod: Pod, request: Request): Prom
     },
   );
   if (refusal === youngLabel) return { kind: 'later', because: refusal.because };
-  return refusal === undefined ? { kind: 'replace' } : refused('replace', refusal);
+  return refusal === undefined ? { kind: 'replace', warnings } : refused('replace', refusal);
 }
 
-/** A new pod gets ready without its Service or its policies, so nothing else would stop the replacement of all pods. */
-async function lossRefusal(
-  context: WayContext,
-  { pod, created }: { readonly pod: Pod; readonly created: Pod },
-  request: Request,
-): Promise<Refusal | undefined> {
+async function readLosses(context: WayContext, pod: Pod, created: Pod, request: Request): Promise<readonly Problem[]> {
   const { namespace, to } = request;
   const after = { revision: to, image: proxyOf(created)?.image ?? '', labels: created.metadata.labels ?? {} };
-  const all = lostObjects(pod, after, { namespace, selecting: await selectingFor(context, request) });
-  // As in place, a pod may lose configuration when it returns to the revision that it was created with.
-  const isBack = goesBack(pod, request);
-  const lost = all.find(({ code }) => code === 'selector-loses-pods' || (!isBack && code === 'config-loses-pods'));
-  if (lost?.code === 'config-loses-pods') return configRefusal(lost, request);
-  return lost && { because: `${lost.path}: ${lost.message}`, hint: lost.hint ?? '' };
-}
-
-/** The object may be the reason for a rollback. So the hint does not begin with a change that would apply it to the old revision too. */
-function configRefusal({ path, message, hint }: Problem, { namespace, isUrgent }: Request): Refusal {
-  return {
-    because: `${path}: ${message}`,
-    hint:
-      isUrgent === true
-        ? `to move without that object, run \`fairway move -n ${namespace}\` in this cluster; if the pods need it, ${hint}`
-        : `${hint}, or run \`fairway move --allow-config-loss\``,
-  };
+  return lostObjects(pod, after, { namespace, selecting: await selectingFor(context, request) });
 }
 
 function goesBack(pod: Pod, { to, isUrgent, isForward }: Request): boolean {

@@ -16,13 +16,14 @@ interface Server {
   /** The uid of the Mesh in each pass. */
   readonly uids: readonly string[];
   readonly rejectsProgress?: boolean;
+  readonly conditions?: readonly object[];
   /** Thrown when a pod is read. */
   readonly bug?: Error;
   readonly readProgress?: LeadContext['readProgress'];
 }
 
 /** Leads a cluster whose Mesh has a failed move. Returns the log, and the operations of the patches that were accepted. */
-async function lead({ uids, rejectsProgress = false, bug, ...more }: Server) {
+async function lead({ uids, rejectsProgress = false, conditions = [], bug, ...more }: Server) {
   const [lines, written, leadership] = [[] as string[], [] as { path: string }[], new AbortController()];
   let passes = 0;
   const send = async ({ method, path, body }: ClusterRequest) => {
@@ -31,10 +32,13 @@ async function lead({ uids, rejectsProgress = false, bug, ...more }: Server) {
     if (method === 'GET') {
       const metadata = { uid: uids[passes++], generation: 7 };
       if (passes === uids.length) leadership.abort();
-      return { status: 200, body: { metadata, status: { observedGeneration: 7, mover: { waves: [], stops } } } };
+      return {
+        status: 200,
+        body: { metadata, status: { observedGeneration: 7, conditions, mover: { waves: [], stops } } },
+      };
     }
     const operations = body as { path: string }[];
-    if (rejectsProgress && operations[0]?.path === '/status') return { status: 422, body: { message: 'too large' } };
+    if (rejectsProgress && operations.length === 1) return { status: 422, body: { message: 'too large' } };
     written.push(...operations);
     return { status: 200, body: {} };
   };
@@ -74,6 +78,13 @@ test("if the API server rejects the progress, the mover's state is written with 
     { path: '/status/mover', value: { stops } },
     { path: '/status/observedGeneration', value: 7 },
   ]);
+});
+
+test('if the API server rejects the progress, an old Complete is removed', async () => {
+  const conditions = [{ type: 'Complete', status: 'True' }];
+  const { written } = await lead({ uids: ['a', 'a', 'a', 'a'], rejectsProgress: true, conditions });
+  assert.deepEqual(written[0], { op: 'add', path: '/status', value: {} });
+  assert.doesNotMatch(JSON.stringify(written.slice(-4)), /Complete/);
 });
 
 test('an unexpected error that lasts is written to the status', async () => {

@@ -34,7 +34,11 @@ export async function writeStatus(cluster: Cluster, input: MeshStatusInput): Pro
   try {
     await patchStatus(cluster, { '/status': meshStatus(input) });
   } catch (error) {
-    await writeMoverState(cluster, input, 'keep');
+    // An old `Complete` would let a pipeline remove the old control plane.
+    const wasComplete = input.previous?.conditions?.some(
+      ({ type, status }) => type === 'Complete' && status === 'True',
+    );
+    await writeMoverState(cluster, input, wasComplete === true ? 'remove' : 'keep');
     throw error;
   }
 }

@@ -98,9 +98,10 @@ export class PodMover {
     const earlier = mayReplace ? this.secondWay.earlierFailure(move) : undefined;
     if (earlier !== undefined) return await this.#replaceAfter(earlier, pod, move, options);
     const choice = await chooseWay(options.context, pod, { ...move, ways, isUrgent: isUrgent(move) });
+    if (choice.kind !== 'in-place' && choice.kind !== 'replace') return choice;
+    const upgrade = { ...move, pod, way: choice.kind, warnings: choice.warnings };
+    if (!isUrgent(move)) await options.context.onUpgrade?.(upgrade);
     if (choice.kind === 'replace') return await moveByReplacing(move, move.to, options);
-    if (choice.kind !== 'in-place') return choice;
-    if (!isUrgent(move)) await options.context.onUpgrade?.({ ...move, pod, warnings: choice.warnings });
     const defects = new Set<DefectKind>();
     const onDefect = (kind: DefectKind): void => void defects.add(kind);
     const result = await this.#inPlaceOrFirst(client, choice.move, { ...options, onDefect });

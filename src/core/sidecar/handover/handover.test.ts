@@ -479,12 +479,23 @@ for (const [imagePullPolicy, livenessProbe, isObstacle] of [
 test('the classic sidecar of a Job restarts only with another image', () => {
   const [, proxy] = old.spec.initContainers ?? [];
   assert.ok(proxy);
-  const job = injectedPod('1-25-2', { spec: { initContainers: [], containers: [proxy], restartPolicy: 'Never' } });
+  const { restartPolicy: _, ...classic } = proxy;
+  const job = injectedPod('1-25-2', { spec: { initContainers: [], containers: [classic], restartPolicy: 'Never' } });
   assert.equal(restartObstacle(moved(job, destination), 0), undefined);
   const sameImage = { ...destination, image: proxy.image ?? '' };
   assert.match(restartObstacle(moved(job, sameImage), 0) ?? '', /restartPolicy Never/);
   assert.equal(restartObstacle(moved(old, sameImage), 0), undefined);
 });
+
+for (const [own, expected] of [
+  [{ restartPolicy: 'Never' }, /proxy has restartPolicy Never/],
+  [{ restartPolicy: 'Always', restartPolicyRules: [{ action: 'RestartAllContainers' }] }, /restart the application/],
+] as const)
+  test(`a proxy with ${JSON.stringify(own)} does not restart`, () => {
+    const containers = [{ name: 'istio-proxy', image: destination.image, ...own }];
+    const pod = injectedPod('1-25-2', { spec: { initContainers: [], containers } });
+    assert.match(restartObstacle(moved(pod, destination), 0) ?? '', expected);
+  });
 
 test('a record that a pod’s owner has written with other types is ignored', () => {
   const from = { revision: 'c', image: 'd' };

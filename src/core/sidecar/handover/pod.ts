@@ -80,6 +80,7 @@ export interface Container {
     readonly requests?: Readonly<Record<string, string>>;
   };
   readonly restartPolicy?: string;
+  readonly restartPolicyRules?: readonly { readonly action?: string }[];
   readonly imagePullPolicy?: string;
   readonly securityContext?: object;
   readonly startupProbe?: { readonly periodSeconds?: number };

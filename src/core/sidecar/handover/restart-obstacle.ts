@@ -37,11 +37,8 @@ export function backOffObstacle(pod: Pod, image: string | undefined, nowMs: numb
 
 /** An obstacle to a restart with this image that lasts as long as the pod, and is known before the move. */
 export function lastingObstacle(pod: Pod, image: string | undefined): string | undefined {
-  const { restartPolicy = 'Always' } = pod.spec;
-  if (restartPolicy !== 'Always' && proxyListOf(pod) === 'containers' && proxyOf(pod)?.image === image)
-    return `the pod has restartPolicy ${restartPolicy}, so the kubelet restarts its proxy only with another image`;
-  const strict = strictProbe(pod, restartSeconds);
-  if (strict !== undefined) return strict;
+  const obstacle = policyObstacle(pod, image) ?? strictProbe(pod, restartSeconds);
+  if (obstacle !== undefined) return obstacle;
   const duringPull = proxyOf(pod)?.imagePullPolicy === 'Always' ? strictProbe(pod, pullSeconds) : undefined;
   if (duringPull !== undefined)
     return `with imagePullPolicy Always, the proxy's restart waits until its node has pulled other images, and ${duringPull}`;
@@ -49,6 +46,15 @@ export function lastingObstacle(pod: Pod, image: string | undefined): string | u
   if (isSwitchedOn(pod, isGateway(pod) ? 'ISTIO_META_ENABLE_DNS_SERVER' : 'ISTIO_META_DNS_CAPTURE'))
     return 'the proxy answers the DNS queries of the application, which would fail during its restart';
   return undefined;
+}
+
+function policyObstacle(pod: Pod, image: string | undefined): string | undefined {
+  const proxy = proxyOf(pod);
+  if (proxy?.restartPolicyRules?.some(({ action }) => action === 'RestartAllContainers') === true)
+    return 'the proxy has the rule RestartAllContainers, so its restart could restart the application';
+  const policy = proxy?.restartPolicy ?? pod.spec.restartPolicy ?? 'Always';
+  if (policy === 'Always' || proxyListOf(pod) !== 'containers' || proxy?.image !== image) return undefined;
+  return `the ${proxy?.restartPolicy === undefined ? 'pod' : 'proxy'} has restartPolicy ${policy}, so the kubelet restarts the proxy only with another image`;
 }
 
 /** How long a proxy usually does not answer probes during its restart. */
