@@ -115,7 +115,11 @@ before(async () => {
   apply(
     { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } },
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default', namespace } },
-    ...accountObjects({ namespace, istioNamespace: 'kube-public', image: ['example.test/proxyv2'] }),
+    ...accountObjects({
+      namespace,
+      istioNamespace: 'kube-public',
+      image: ['example.test/proxyv2', 'example.test/pinned:1@sha256:a'],
+    }),
     podWith('web'),
     {
       apiVersion: 'discovery.k8s.io/v1',
@@ -193,6 +197,15 @@ test('the policy stays within the limits of the API server for a large pod', asy
   const image = 'example.test/proxyv2@sha256:1';
   const { status, body } = await patch(`${pods}/large`, { spec: { initContainers: [{ name: 'istio-proxy', image }] } });
   assert.equal(status, 200, JSON.stringify(body));
+});
+
+test('a listed digest allows any tag in front of it, and nothing else', async () => {
+  const isAllowed = async (end: string) => {
+    const initContainers = [{ name: 'istio-proxy', image: `example.test/pinned${end}` }];
+    return (await patch(`${pods}/large`, { spec: { initContainers } })).status === 200;
+  };
+  for (const end of ['@sha256:a', ':restarted@sha256:a']) assert.ok(await isAllowed(end), end);
+  for (const end of [':1', ':1@sha256:ab', ':5000/other@sha256:a']) assert.ok(!(await isAllowed(end)), end);
 });
 
 test('the account can forbid the start of a bridge', async () => {

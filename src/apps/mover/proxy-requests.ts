@@ -5,12 +5,14 @@ import {
   envoyQuery,
   hasKubeletSeen,
   isRestartPending,
+  otherImageName,
   type Pod,
   proxyListOf,
   proxyName,
   proxyOf,
   proxyStatusOf,
   readEnvoy,
+  restartsAlways,
   retireRequests,
 } from '../../core/sidecar/handover/index.ts';
 import { isUnanswered, TransientError } from '../../core/std/errors.ts';
@@ -47,9 +49,8 @@ export async function restartProxy(
   // Without `/drain`, the agent drains again before it ends, and meanwhile answers no probes of the application. Old agents lack that path.
   if (!isRestartPending(pod)) await sendIfClosed(client, '/drain', mayRepeat && proxyStatusOf(pod)?.ready === true);
   const isSame = proxyOf(pod)?.image === image;
-  const digest = isSame && !restartsAlways(pod) ? proxyStatusOf(pod)?.imageID : undefined;
-  const isUsable = digest?.includes('/') === true && digest.includes('@sha256:');
-  await client.patch({ metadata, spec: { [list]: [{ name: proxyName, image: isUsable ? digest : image }] } });
+  const otherName = isSame && !restartsAlways(pod) ? otherImageName(pod) : undefined;
+  await client.patch({ metadata, spec: { [list]: [{ name: proxyName, image: otherName ?? image }] } });
   // An interrupted call may have set the image, so that the kubelet is waiting for a hook. The step `end` waits for that too.
   const isInHook = isRestartPending(pod) && outerHookMs(pod) > 0;
   // Without a new image, the kubelet restarts the container only if it ends.
@@ -102,9 +103,4 @@ async function endBridge(client: Pick<PodClient, 'request'>, { status, admin }: 
     if (error.hasTimedOut) throw new TransientError(message, { cause: error, hasTimedOut: true });
     await client.request('POST', admin, '/quitquitquit');
   });
-}
-
-/** In pods of Jobs, the kubelet does not restart a classic sidecar that has ended. It does if the image is written in another way. */
-function restartsAlways(pod: Pod): boolean {
-  return proxyListOf(pod) === 'initContainers' || (pod.spec.restartPolicy ?? 'Always') === 'Always';
 }

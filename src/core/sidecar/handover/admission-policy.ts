@@ -14,6 +14,7 @@ import { bridgePrefix, proxyName } from './pod.ts';
 import { publishedAtKey } from './publication.ts';
 import { addressKey, recordKey } from './record.ts';
 import { publishedForKey } from './restart.ts';
+import { repositoryOf } from './same-image.ts';
 
 export interface MoverPolicyOptions {
   /** Of the policy and its binding. */
@@ -169,9 +170,13 @@ function serviceRules(): PolicyRules {
 
 /** `registry.example/proxyv2` allows its tags and digests, but not `registry.example/proxyv2-other`. */
 function allowedImage(images: readonly string[]): string {
+  const literal = (text: string): string => text.replace(/[.[\]]/g, String.raw`\$&`);
   const beginnings = images.map((image) => {
-    const literal = image.replace(/[.[\]]/g, String.raw`\$&`);
-    return /[/:@]$/.test(image) ? literal : `${literal}([/:@]|$)`;
+    if (/[/:@]$/.test(image)) return literal(image);
+    // The digest decides what runs, and a repair changes the tag in front of it.
+    const [, digest] = image.split('@');
+    if (digest !== undefined) return `${literal(repositoryOf(image))}(:[^/@]+)?@${literal(digest)}(:|$)`;
+    return `${literal(image)}([/:@]|$)`;
   });
   return `c.image.matches(${JSON.stringify(`^(${beginnings.join('|')})`)})`;
 }

@@ -16,6 +16,7 @@ import { proxyDefaults } from '../mesh/index.ts';
 import { withoutInjectedProxy } from './injected-proxy.ts';
 import { type Container, type Pod, proxyName, proxyOf } from './pod.ts';
 import { addressKey, type Destination, recordKey, recordOf } from './record.ts';
+import { repositoryOf } from './same-image.ts';
 import { configOf, isSwitchedOn, variableOf } from './variables.ts';
 
 /**
@@ -62,7 +63,6 @@ function withoutResolved(spec: Pod['spec']): unknown {
  * Otherwise an account that can write the pod's annotations could choose any image.
  */
 export function isFromSameRepository(pod: Pod): boolean {
-  const repositoryOf = (image = ''): string => image.replace(/@.*/s, '').replace(/:[^/:]*$/, '');
   const present = proxyOf(pod)?.image;
   const init = pod.spec.initContainers?.find(({ name }) => interceptors.includes(name));
   const trusted = [present, init?.image ?? present].map((image) => repositoryOf(image));

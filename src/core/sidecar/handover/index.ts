@@ -144,6 +144,7 @@ export {
 } from './restart.ts';
 export { restartObstacle } from './restart-obstacle.ts';
 export { retireRequests } from './retire-requests.ts';
+export { otherImageName, restartsAlways } from './same-image.ts';
 export { stayingSettings } from './settings.ts';
 export { type Began, type Step, stepKey } from './step.ts';
 export { readyOrStuck, type StuckPods, stuckObstacle } from './stuck-pods.ts';

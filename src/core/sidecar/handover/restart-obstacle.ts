@@ -1,7 +1,8 @@
 // What in a pod prevents the restart of its own proxy, so that the bridge has to stay.
 import { parseTimestamp } from '../../std/rfc3339.ts';
-import { isGateway, type Pod, proxyListOf, proxyName, proxyOf, proxyStatusOf } from './pod.ts';
+import { isGateway, type Pod, proxyName, proxyOf, proxyStatusOf } from './pod.ts';
 import { recordOf } from './record.ts';
+import { restartsAlways } from './same-image.ts';
 import { isSwitchedOn } from './variables.ts';
 
 /** The kubelet waits longer before each restart that comes within this time after the one before. */
@@ -52,9 +53,9 @@ function policyObstacle(pod: Pod, image: string | undefined): string | undefined
   const proxy = proxyOf(pod);
   if (proxy?.restartPolicyRules?.some(({ action }) => action === 'RestartAllContainers') === true)
     return 'the proxy has the rule RestartAllContainers, so its restart could restart the application';
-  const policy = proxy?.restartPolicy ?? pod.spec.restartPolicy ?? 'Always';
-  if (policy === 'Always' || proxyListOf(pod) !== 'containers' || proxy?.image !== image) return undefined;
-  return `the ${proxy?.restartPolicy === undefined ? 'pod' : 'proxy'} has restartPolicy ${policy}, so the kubelet restarts the proxy only with another image`;
+  if (restartsAlways(pod) || proxy?.image !== image) return undefined;
+  const policy = proxy?.restartPolicy ?? pod.spec.restartPolicy;
+  return `the proxy has restartPolicy ${policy}, so the kubelet restarts it only with another image`;
 }
 
 /** How long a proxy usually does not answer probes during its restart. */

@@ -1,0 +1,27 @@
+// How the kubelet restarts a proxy that keeps its image.
+import { type Pod, proxyListOf, proxyOf, proxyStatusOf } from './pod.ts';
+
+/** Whether the kubelet restarts the pod's own proxy after it has ended. A classic sidecar of a Job restarts only if its image changes. */
+export function restartsAlways(pod: Pod): boolean {
+  const policy = proxyOf(pod)?.restartPolicy ?? pod.spec.restartPolicy ?? 'Always';
+  return proxyListOf(pod) === 'initContainers' || policy === 'Always';
+}
+
+/**
+ * Another name of the image that the proxy runs. The runtime ignores a tag in front of a digest.
+ * Undefined if the image has no digest, because it did not come from a registry.
+ */
+export function otherImageName(pod: Pod): string | undefined {
+  const [name = '', digest] = (proxyOf(pod)?.image ?? '').split('@');
+  const repository = repositoryOf(name);
+  if (digest !== undefined) return `${name === repository ? `${name}:restarted` : repository}@${digest}`;
+  const { imageID = '' } = proxyStatusOf(pod) ?? {};
+  const [source = '', pulled] = imageID.split('@');
+  if (pulled === undefined || !source.includes('/')) return undefined;
+  // The tag stays, because the mover's policy may allow only this one. A node that has the image from another registry knows only that digest.
+  return source.endsWith(repository) ? `${name}@${pulled}` : imageID;
+}
+
+export function repositoryOf(image = ''): string {
+  return image.replace(/@.*/s, '').replace(/:[^/:]*$/, '');
+}
