@@ -118,7 +118,7 @@ before(async () => {
     ...accountObjects({
       namespace,
       istioNamespace: 'kube-public',
-      image: ['example.test/proxyv2', 'example.test/pinned:1@sha256:a'],
+      image: ['example.test/proxyv2', 'example.test/pinned:1@sha256:a', 'example.test/pinned-tag:1'],
     }),
     podWith('web'),
     {
@@ -199,13 +199,14 @@ test('the policy stays within the limits of the API server for a large pod', asy
   assert.equal(status, 200, JSON.stringify(body));
 });
 
-test('a listed digest allows any tag in front of it, and nothing else', async () => {
+test('the tag in front of a digest does not matter', async () => {
   const isAllowed = async (end: string) => {
     const initContainers = [{ name: 'istio-proxy', image: `example.test/pinned${end}` }];
     return (await patch(`${pods}/large`, { spec: { initContainers } })).status === 200;
   };
-  for (const end of ['@sha256:a', ':restarted@sha256:a']) assert.ok(await isAllowed(end), end);
-  for (const end of [':1', ':1@sha256:ab', ':5000/other@sha256:a']) assert.ok(!(await isAllowed(end)), end);
+  for (const end of ['@sha256:a', ':1-restarted@sha256:a', '-tag:1-restarted@sha256:b'])
+    assert.ok(await isAllowed(end), end);
+  for (const end of [':1', '-tag:2', ':1@sha256:ab', ':5000/other@sha256:a']) assert.ok(!(await isAllowed(end)), end);
 });
 
 test('the account can forbid the start of a bridge', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Pod, recordKey } from '../../core/sidecar/handover/index.ts';
+import { addressKey, type Pod, recordKey } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { readRemovedRefusal } from './certificate-authority.ts';
@@ -51,6 +51,12 @@ for (const [what, address, service, expected] of [
 test('a proxy does not restart if its CA has failed during the move', async () => {
   const permission = await new RestartGate(clusterWith(down), 'shop', () => 0).enter(podWith(inCluster));
   assert.match(JSON.stringify(permission), /never.*istio-system\/istiod/);
+});
+
+test('a proxy does not restart if its new control plane has failed during the move', async () => {
+  const pod = injectedPod('old', { metadata: { name: 'web', annotations: { [addressKey]: inCluster } } });
+  const permission = await new RestartGate(clusterWith(down), 'shop', () => 0).enter(pod);
+  assert.match(JSON.stringify(permission), /never.*control plane istio-system\/istiod/);
 });
 
 for (const [service, isRefused] of [

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { largeObjects } from '../shared/testing/large-objects.ts';
+import { keptCopies } from './kept-copies.ts';
 import { leanPod } from './lean-objects.ts';
 import { listAt } from './list-at.ts';
 
@@ -13,11 +14,11 @@ test('a usual list takes one request, and a long one is read in short pages', as
   assert.ok(Math.max(...long.pages) <= 32, String(long.pages));
 });
 
-test('a list that would use up the memory fails', () =>
-  assert.rejects(
-    listAt(largeObjects(1200, 70, { text: 'a'.repeat(60_000) }).cluster, '/namespaces/big/pods', whole),
-    /namespace big need more than 64 MiB/,
-  ));
+test('a list that would use up the memory fails', async () => {
+  keptCopies.limit({ collectGarbage: () => {}, nowMs: () => 0 });
+  const { cluster } = largeObjects(1200, 70, { text: 'a'.repeat(60_000) });
+  await assert.rejects(listAt(cluster, '/namespaces/big/pods', whole), /namespace big need more than 64 MiB/);
+});
 
 test('an object with many values fails a list only if these are kept', async () => {
   const { cluster } = largeObjects(1, 0, { tolerations: Array.from({ length: 2000 }, () => ({})) });

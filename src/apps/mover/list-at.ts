@@ -1,4 +1,4 @@
-// Lists objects of one namespace, and keeps a small part of each. If that is too large, only the moves of that namespace fail.
+// Lists objects of one namespace, and keeps a small part of each. `KeptCopies` limits their memory.
 import { isTooLong, pageLimits } from '../../core/admission/reflector/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { type JsonObject, nameOf, objectAt, textAt } from '../../core/std/json.ts';

@@ -15,7 +15,7 @@ import { TransientError } from '../../core/std/errors.ts';
 import { type JsonObject, nameOf, objectAt, objectsAt } from '../../core/std/json.ts';
 import { ownerOf } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import { readCaObstacle } from './certificate-authority.ts';
+import { readCaObstacle, readControlPlaneObstacle } from './certificate-authority.ts';
 import { type Direction, isDowngrade } from './downgrade.ts';
 import { leanBudget } from './lean-objects.ts';
 import { listIfAllowed } from './list-at.ts';
@@ -25,6 +25,7 @@ import { readController } from './pod-controller.ts';
 export async function readObstacle(cluster: Cluster, namespace: string, pod: Pod): Promise<string | undefined> {
   return (
     (await readCaObstacle(cluster, pod)) ??
+    (await readControlPlaneObstacle(cluster, pod)) ??
     (await readRollOut(cluster, namespace, pod)).obstacle ??
     (await readDrainObstacle(cluster, namespace, pod))
   );

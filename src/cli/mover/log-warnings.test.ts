@@ -43,3 +43,9 @@ test('after a failed read, the known warnings are still logged', async () => {
     'shop/Deployment/web: it is undone',
   ]);
 });
+
+test('the warnings of a replacement need no reads', async () => {
+  const { lines, logWarnings } = logger(() => Promise.reject(new Error('down')));
+  await logWarnings({ ...move, way: 'replace' });
+  assert.deepEqual(lines, ['shop/Deployment/web: it is undone']);
+});

@@ -21,13 +21,13 @@ export function warningLogger(context: Access & { readonly log: Log; readonly no
   return async (move: Movable): Promise<void> => {
     if (nowMs() - hour.sinceMs >= forgetMs) hour = newHour();
     const fields = { workload: workloadKey(move), to: move.to };
-    const key = JSON.stringify(fields);
+    const key = JSON.stringify([fields, move.way]);
     if (hour.keys.has(key)) return;
     hour.keys.add(key);
     const warnings = await read(move).catch((error: unknown) => {
       log.warn({ ...fields, error: String(error) }, 'cannot read all warnings of a move');
       return move.warnings;
     });
-    for (const { code, message, hint } of warnings) log.warn({ ...fields, code, hint }, message);
+    for (const { code, path, message, hint } of warnings) log.warn({ ...fields, code, path, hint }, message);
   };
 }

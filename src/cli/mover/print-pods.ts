@@ -72,8 +72,8 @@ async function checkAll(context: WayContext, moves: readonly Row[], ways: readon
     return row;
   });
   const inPlace = checked.flatMap(({ pod }) => pod ?? []);
-  const ofReplaced = joinPaths(checked.flatMap((each) => each.ofReplaced));
-  return { checked, warnings: [...(await readInPlaceWarnings(context.cluster, inPlace)), ...ofReplaced] };
+  const replaceWarnings = joinPaths(checked.flatMap((each) => each.replaceWarnings));
+  return { checked, warnings: [...(await readInPlaceWarnings(context.cluster, inPlace)), ...replaceWarnings] };
 }
 
 async function checkRow(context: WayContext, { pending, atMs, count, failure }: Row, ways: readonly Way[]) {
@@ -81,14 +81,14 @@ async function checkRow(context: WayContext, { pending, atMs, count, failure }: 
   const {
     text,
     inPlace,
-    ofReplaced = [],
+    replaceWarnings = [],
   }: Described = failure
     ? { text: `failed: ${failure.message}` }
     : await wayOf(context, pending, ways).catch(describeError);
   // The edit may not have reached Krispr yet, so new pods may still get the old revision.
   const warnings = inPlace?.warnings.filter(({ code }) => code !== 'move-undone') ?? [];
   const pod = inPlace && (await checkPod(context, { ...pending, pod: inPlace.pod, warnings }));
-  return { atMs, workload: workloadKey(pending), count, route, way: text, pod, ofReplaced };
+  return { atMs, workload: workloadKey(pending), count, route, way: text, pod, replaceWarnings };
 }
 
 function cellsOf(group: readonly Awaited<ReturnType<typeof checkRow>>[]): readonly string[] {
@@ -101,7 +101,7 @@ function cellsOf(group: readonly Awaited<ReturnType<typeof checkRow>>[]): readon
 interface Described {
   readonly text: string;
   readonly inPlace?: Pick<Movable, 'pod' | 'warnings'> | undefined;
-  readonly ofReplaced?: readonly Problem[];
+  readonly replaceWarnings?: readonly Problem[];
 }
 
 async function wayOf(context: WayContext, pending: Pending, ways: readonly Way[]): Promise<Described> {
@@ -132,7 +132,7 @@ async function describeWay(
   request: Parameters<typeof chooseWay>[2],
 ): Promise<Described> {
   const choice = await chooseWay(context, pod, request);
-  if (choice.kind === 'replace') return { text: describeReplace(pod), ofReplaced: choice.warnings };
+  if (choice.kind === 'replace') return { text: describeReplace(pod), replaceWarnings: choice.warnings };
   const present =
     choice.kind === 'in-place'
       ? { text: choice.kind, inPlace: { pod, warnings: choice.warnings } }
@@ -144,7 +144,7 @@ async function describeWay(
   if (after.kind !== 'replace') return present;
   const text = `${present.text}; once new pods get ${request.to}: ${describeReplace(pod)}`;
   // A move in place has the same warnings, and more.
-  return { ...present, text, ofReplaced: choice.kind === 'in-place' ? [] : after.warnings };
+  return { ...present, text, replaceWarnings: choice.kind === 'in-place' ? [] : after.warnings };
 }
 
 /** One tenant's objects can make its reads fail. The mover then tries again, and moves the other workloads. */

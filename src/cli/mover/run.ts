@@ -3,6 +3,8 @@ import { hostname } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
 import { pino } from 'pino';
 import type { Connection } from '../../adapters/kube/connect.ts';
+import { collectGarbage } from '../../adapters/node/garbage.ts';
+import { keptCopies } from '../../apps/mover/kept-copies.ts';
 import { fenced, whileLeader } from '../../apps/mover/leadership.ts';
 import { observeMachines } from '../../apps/mover/machines/pass.ts';
 import { leadMachines } from '../../apps/mover/machines/serve.ts';
@@ -131,6 +133,7 @@ async function repeatDryRun(server: Server, { interval }: MoverFlags, io: Io): P
 
 async function lead(server: Server, { namespace, interval: intervalMs }: MoverFlags): Promise<void> {
   const { cluster, cloud, metrics, stop } = server;
+  keptCopies.limit({ collectGarbage, nowMs: server.nowMs });
   const elector = processElector(server, { namespace, lease: 'fairway-mover' });
   await whileLeader({ ...server, ...elector }, stop, async (signal) => {
     const sleep = (ms: number) => wait(ms, undefined, { signal }).catch(() => {});

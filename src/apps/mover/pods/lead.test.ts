@@ -82,7 +82,8 @@ test("if the API server rejects the progress, the mover's state is written with 
 
 test('if the API server rejects the progress, an old Complete is removed', async () => {
   const conditions = [{ type: 'Complete', status: 'True' }];
-  const { written } = await lead({ uids: ['a', 'a', 'a', 'a'], rejectsProgress: true, conditions });
+  const readProgress = async () => ({ ...progress, state: 'late' as const });
+  const { written } = await lead({ uids: ['a', 'a', 'a', 'a'], rejectsProgress: true, conditions, readProgress });
   assert.deepEqual(written[0], { op: 'add', path: '/status', value: {} });
   assert.doesNotMatch(JSON.stringify(written.slice(-4)), /Complete/);
 });

@@ -38,7 +38,11 @@ export async function writeStatus(cluster: Cluster, input: MeshStatusInput): Pro
     const wasComplete = input.previous?.conditions?.some(
       ({ type, status }) => type === 'Complete' && status === 'True',
     );
-    await writeMoverState(cluster, input, wasComplete === true ? 'remove' : 'keep');
+    await writeMoverState(
+      cluster,
+      input,
+      wasComplete === true && input.progress.state !== 'finished' ? 'remove' : 'keep',
+    );
     throw error;
   }
 }

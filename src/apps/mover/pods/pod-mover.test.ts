@@ -138,10 +138,27 @@ test('a pod whose hold ends during its move returns like an upgrade', async () =
   assert.equal((await move({ reason: 'interrupted', to: 'old' })).kind, 'failed');
 });
 
+for (const right of ['hasQuota', 'hasInjector'] as const)
+  for (const [unreadyMs, expected, revision] of [
+    [60_000, 'failed', undefined],
+    [Number.POSITIVE_INFINITY, 'moved', 'new'],
+  ] as const)
+    test(`a new leader continues a move whose bridge runs, although ${right} is false: ${expected}`, async () => {
+      const { pod, move, rights } = await stoppedUpgrade('upgrade', { isUnready: (nowMs) => nowMs > unreadyMs });
+      rights[right] = false;
+      const { kind } = await move({ reason: 'interrupted', to: 'new' });
+      assert.deepEqual([kind, recordOf(pod)?.revision], [expected, revision]);
+    });
+
+test('a failed check of the way back does not continue the upgrade', async () => {
+  const { move, rights } = await stoppedUpgrade();
+  rights.error = new TransientError('timeout');
+  await assert.rejects(move({ reason: 'interrupted', to: 'old', isRecalled: true }), /timeout/);
+});
+
 test('a pod whose bridge ends while the new injector is down gets its first proxy', async () => {
   const { pod, move, rights } = await stoppedUpgrade();
   rights.hasInjector = false;
-  await assert.rejects(move({ reason: 'interrupted', to: 'new' }), /failed calling webhook/);
   pod.crashBridge();
   await assert.rejects(move({ reason: 'interrupted', to: 'new' }), /failed calling webhook/);
   assert.deepEqual([recordOf(pod), pod.open], [undefined, [15000]]);

@@ -12,7 +12,7 @@ import {
   unchangedProxy,
   usualPolicy,
 } from '../../../core/sidecar/handover/index.ts';
-import { TransientError, UsageError } from '../../../core/std/errors.ts';
+import { UsageError } from '../../../core/std/errors.ts';
 import { moverKey, replacedKey } from '../../../core/workload/index.ts';
 import type { DefectKind, MoveContext, Outcome, PodMove } from '../move-context.ts';
 import { movePod } from '../move-pod.ts';
@@ -26,7 +26,7 @@ import { chooseWay, refused, type WayContext } from './choose-way.ts';
 import { LargeObjects, NoRoomError } from './large-objects.ts';
 import { moveByReplacing } from './move-by-replacing.ts';
 import { failed, gone, resultOf, withRevision } from './result.ts';
-import { abandonedMove, chooseResumed } from './resumed-move.ts';
+import { abandonedMove, chooseResumed, isFailedCheck } from './resumed-move.ts';
 import { type Failure, hasSecondWay, SecondWay } from './second-way.ts';
 import { SharedGates } from './shared-gates.ts';
 
@@ -122,7 +122,7 @@ export class PodMover {
 
   async #resume(client: PodClient, pod: Pod, move: Move, options: Running): Promise<MoveResult> {
     const choice = await chooseResumed(options.context, pod, move).catch(async (error: unknown) => {
-      if (hasLostBridge(pod) && (error instanceof TransientError || error instanceof UsageError))
+      if (hasLostBridge(pod) && isFailedCheck(error))
         await this.#repair(client, pod, { ...move, because: error.message }, options);
       throw error;
     });

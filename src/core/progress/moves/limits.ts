@@ -12,8 +12,7 @@ const slowMs = 150_000;
 /** @param draining the uids of running pods that wait for connections */
 export function hasRoom(move: Move, running: readonly Move[], draining: ReadonlySet<string>): boolean {
   const { namespace, kind, name, pod, beganMs } = move;
-  // Upgrades can wait ten minutes for connections to end. That must not delay a rollback.
-  const counted = isUrgent(move) ? running.filter(isUrgent) : running;
+  const counted = running.filter((each) => priorityOf(each) >= priorityOf(move));
   const isInNamespace = (each: Move): boolean => each.namespace === namespace;
   // An upgrade waits, so that bridges never serve all pods of a workload, and their connections are not cut at the same time.
   const mayOverlap = (each: Move): boolean =>
@@ -31,6 +30,9 @@ export function hasRoom(move: Move, running: readonly Move[], draining: Readonly
     namespacesOf(counted) < fewestNamespaces
   );
 }
+
+/** Moves can wait ten minutes for connections to end. So upgrades take no places from rollbacks, and neither takes any from repairs. */
+const priorityOf = (move: Move): number => (move.hasCrashed === true ? 2 : Number(isUrgent(move)));
 
 const needsNoTurn = ({ hasCrashed, isRecalled, isStalled }: Move): boolean =>
   hasCrashed === true || isRecalled === true || isStalled === true;

@@ -585,6 +585,17 @@ test('a pod whose bridge has crashed waits for no back-off, freeze, pause or oth
   assert.deepEqual(tries, ['shop/a/0', 'shop/a/0', '', 'shop/a/0']);
 });
 
+test('a pod whose bridge has crashed is repaired although a hold has all places of its namespace', () => {
+  const cluster = new Cluster(
+    {},
+    Array.from({ length: 30 }, (_, i) => `held/w${i}/0`),
+  );
+  assert.equal(cluster.pass().length, 25);
+  cluster.put('held/a/0', newer, { [moverKey]: 'bridged' });
+  cluster.crashed.add('held/a/0');
+  assert.deepEqual(cluster.pass(), ['held/a/0']);
+});
+
 test('an interrupted move does not wait for its back-off when its bridge crashes', () => {
   const cluster = new Cluster({}, []);
   cluster.put('shop/a/0', newer, { [moverKey]: 'moving' });

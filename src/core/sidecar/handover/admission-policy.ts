@@ -173,10 +173,12 @@ function allowedImage(images: readonly string[]): string {
   const literal = (text: string): string => text.replace(/[.[\]]/g, String.raw`\$&`);
   const beginnings = images.map((image) => {
     if (/[/:@]$/.test(image)) return literal(image);
-    // The digest decides what runs, and a repair changes the tag in front of it.
+    // A repair changes the tag in front of a digest. That allows no further image, because the digest decides what runs.
     const [, digest] = image.split('@');
-    if (digest !== undefined) return `${literal(repositoryOf(image))}(:[^/@]+)?@${literal(digest)}(:|$)`;
-    return `${literal(image)}([/:@]|$)`;
+    const byDigest = `${literal(repositoryOf(image))}(:[^/@]+)?@`;
+    if (digest !== undefined) return `${byDigest}${literal(digest)}(:|$)`;
+    // Without a slash, the colon may belong to the port of a registry.
+    return `${literal(image)}([/:@]|$)${image.includes('/') ? `|${byDigest}` : ''}`;
   });
   return `c.image.matches(${JSON.stringify(`^(${beginnings.join('|')})`)})`;
 }

@@ -2,14 +2,22 @@
 import { textAt } from '../../std/json.ts';
 import { type Pod, proxyOf } from './pod.ts';
 import { addressKey } from './record.ts';
+import { controlPlaneOf } from './recorded-move.ts';
 import { configOf, isSwitchedOn, variableOf } from './variables.ts';
 
 /** The Service of the CA that the pod's proxies use; undefined if the CA is not a Service of this cluster, or that is not certain. */
 export function caServiceOf(pod: Pod): ReturnType<typeof serviceAt> {
-  const address = variableOf(proxyOf(pod), 'CA_ADDR') ?? '';
-  const isUnused = isSwitchedOn(pod, 'FILE_MOUNTED_CERTS');
-  const isAliased = pod.spec.hostAliases?.some(({ hostnames }) => hostnames?.includes(address.split(':')[0] ?? ''));
-  return isUnused || isAliased ? undefined : serviceAt(address);
+  return isSwitchedOn(pod, 'FILE_MOUNTED_CERTS') ? undefined : serviceFor(pod, variableOf(proxyOf(pod), 'CA_ADDR'));
+}
+
+/** As `caServiceOf`, for the control plane with which the pod's own proxy would start now. */
+export function controlPlaneServiceOf(pod: Pod): ReturnType<typeof serviceAt> {
+  return serviceFor(pod, controlPlaneOf(pod));
+}
+
+function serviceFor({ spec }: Pod, address = ''): ReturnType<typeof serviceAt> {
+  const isAliased = spec.hostAliases?.some(({ hostnames }) => hostnames?.includes(address.split(':')[0] ?? ''));
+  return isAliased ? undefined : serviceAt(address);
 }
 
 /** The Service of this cluster that HOST:PORT names; undefined for other addresses. */

@@ -11,7 +11,7 @@ export {
   readClientRequests,
   uncountedRequests,
 } from './buffers.ts';
-export { caServiceOf, serviceAt } from './ca-service.ts';
+export { caServiceOf, controlPlaneServiceOf, serviceAt } from './ca-service.ts';
 export { deadlineRefusal } from './deadline.ts';
 export {
   type DelayedClose,
@@ -131,6 +131,7 @@ export {
   recordOf,
   unfinishedCallHint,
 } from './record.ts';
+export { injectedLikeBridge, recordedDestination } from './recorded-move.ts';
 export { bridgeRefusal, busyBecause, moverRefusal, podRefusal, selectorRefusal, stayingRefusal } from './refusal.ts';
 export {
   entriesOf,

@@ -7,19 +7,24 @@ export function restartsAlways(pod: Pod): boolean {
   return proxyListOf(pod) === 'initContainers' || policy === 'Always';
 }
 
+const suffix = '-restarted';
+
 /**
- * Another name of the image that the proxy runs. The runtime ignores a tag in front of a digest.
+ * Another name of the image that the proxy runs. The runtime ignores a tag in front of a digest, but the tag still shows the version.
  * Undefined if the image has no digest, because it did not come from a registry.
  */
 export function otherImageName(pod: Pod): string | undefined {
   const [name = '', digest] = (proxyOf(pod)?.image ?? '').split('@');
   const repository = repositoryOf(name);
-  if (digest !== undefined) return `${name === repository ? `${name}:restarted` : repository}@${digest}`;
+  if (digest !== undefined) {
+    if (name === repository) return `${name}:restarted@${digest}`;
+    return `${name.endsWith(suffix) ? name.slice(0, -suffix.length) : name + suffix}@${digest}`;
+  }
   const { imageID = '' } = proxyStatusOf(pod) ?? {};
   const [source = '', pulled] = imageID.split('@');
   if (pulled === undefined || !source.includes('/')) return undefined;
-  // The tag stays, because the mover's policy may allow only this one. A node that has the image from another registry knows only that digest.
-  return source.endsWith(repository) ? `${name}@${pulled}` : imageID;
+  // A node that has the image from another registry knows the digest only with that registry.
+  return [repository, `docker.io/${repository}`].includes(source) ? `${name}@${pulled}` : imageID;
 }
 
 export function repositoryOf(image = ''): string {
