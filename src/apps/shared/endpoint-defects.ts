@@ -1,7 +1,18 @@
 // Finds backends for which a new proxy has no endpoints, for example because its istiod cannot read another cluster.
 import { TransientError } from '../../core/std/errors.ts';
 import { escapeControls } from '../../core/std/escape-controls.ts';
-import { followedBy, isSidecar, namesOf, type Proxies, type Query, type ReadAdmin, without } from './read-admin.ts';
+import {
+  called,
+  followedBy,
+  isSidecar,
+  namesAtOnce,
+  namesOf,
+  onlyNames,
+  type Proxies,
+  type Query,
+  type ReadAdmin,
+  without,
+} from './read-admin.ts';
 
 /** The Envoy clusters that get their endpoints from istiod (EDS). The others find them by DNS or with the first request. */
 const servedByIstiod: Query = [
@@ -9,11 +20,6 @@ const servedByIstiod: Query = [
   /^ *"service_name": "(.{1,256})",?$/gm,
 ];
 const clusterField = /^ *"cluster_name": "(.{1,256})",?$/gm;
-
-/** Envoy builds each answer in memory, so it is not asked for all endpoints of the mesh. Istio limits a pattern to 32,768 instructions. */
-const clustersAtOnce = 50;
-
-const called: Query = ['/clusters', /^(outbound\|[^:\n]{1,256})::.{1,256}::cx_total::[1-9]/gm];
 
 /**
  * Checks only the Services that the old sidecar has called, because a sidecar can know all Services of the mesh.
@@ -39,8 +45,8 @@ export async function findEndpointDefect(proxies: Proxies, clusters: ReadonlySet
 async function findLostEndpoints({ old, fresh }: Proxies, clusters: ReadonlySet<string>) {
   const names = [...clusters.difference(await without(clusters, fresh, servedByIstiod))];
   const [before, after] = [withEndpoints(old), withEndpoints(fresh)];
-  for (let i = 0; i < names.length; i += clustersAtOnce) {
-    const some = names.slice(i, i + clustersAtOnce);
+  for (let i = 0; i < names.length; i += namesAtOnce) {
+    const some = names.slice(i, i + namesAtOnce);
     const query = endpointsOf(some);
     const empty = await without(new Set(some), after, query);
     if (empty.size === 0) continue;
@@ -53,8 +59,7 @@ async function findLostEndpoints({ old, fresh }: Proxies, clusters: ReadonlySet<
 
 const withEndpoints = (read: ReadAdmin): ReadAdmin => followedBy(read, clusterField, /"health_status": "HEALTHY"/);
 
+/** Envoy builds each answer in memory, so it is not asked for all endpoints of the mesh. */
 function endpointsOf(clusters: readonly string[]): Query {
-  const pattern = clusters.map((name) => name.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')).join('|');
-  const path = `/config_dump?include_eds&resource=dynamic_endpoint_configs&name_regex=${encodeURIComponent(pattern)}`;
-  return [path, clusterField];
+  return [`/config_dump?include_eds&resource=dynamic_endpoint_configs${onlyNames(clusters)}`, clusterField];
 }

@@ -33,6 +33,18 @@ export const dumped = (resource: string, mask: string, filter = others): Query =
 /** The ports of listeners for all addresses. */
 export const wildcardPorts: Query = ['/listeners', /^.{1,256}?::(?:0\.0\.0\.0|\[::\]):(\d{1,5})$/gm];
 
+/** The clusters of Services to whose present endpoints the proxy has connected. The answer lists all endpoints, so it can be long. */
+export const called: Query = ['/clusters', /^(outbound\|[^:\n]{1,256})::.{1,256}::cx_total::[1-9]/gm];
+
+/** Patterns have this many names, because Istio limits them to 32,768 instructions. */
+export const namesAtOnce = 50;
+
+/** The query parameter that limits a dump to these names. */
+export function onlyNames(names: readonly string[]): string {
+  const pattern = names.map((name) => name.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')).join('|');
+  return `&name_regex=${encodeURIComponent(pattern)}`;
+}
+
 export const has = async (read: ReadAdmin, query: Query): Promise<boolean> => (await namesOf(read, query)).size > 0;
 
 export const isSidecar = (read: ReadAdmin): Promise<boolean> =>

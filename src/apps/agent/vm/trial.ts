@@ -62,6 +62,7 @@ export class Trial {
     const { status, stdout, stderr } = await host.processes.run('/bin/sh', [
       ...inNewFolder(folders),
       ...withHighestOomScore,
+      ...withFirstPort,
       ...asMachine(host),
       'unshare',
       ...namespaces,
@@ -89,6 +90,11 @@ function inNewFolder(folders: Folders): readonly string[] {
 /** Without enough memory, the kernel would otherwise kill the largest process, which is usually the application. */
 const withHighestOomScore = ['/bin/sh', '-c', 'echo 1000 > /proc/self/oom_score_adj; exec "$@"', 'sh'];
 
+/** The first port that needs no privileges is a setting of each network namespace. The trial needs the machine's value. */
+const firstPortSetting = 'net.ipv4.ip_unprivileged_port_start';
+const firstPortVariable = 'MXAGENT_FIRST_PORT';
+const withFirstPort = ['/bin/sh', '-c', `export ${firstPortVariable}="$(sysctl -n $0)"; exec "$@"`, firstPortSetting];
+
 /** istiod finds a machine's inbound configuration by its address, which the trial's namespace lacks. */
 function asMachine({ net }: Host): readonly string[] {
   const script = '[ -n "$INSTANCE_IP" ] || export INSTANCE_IP="$0"; exec "$@"';
@@ -106,6 +112,7 @@ export async function tryVersion(settings: TrialSettings, revision: string, { ho
   await mustRun(host, 'ip', 'link', 'set', 'lo', 'up');
   // Listeners can have an address of the machine, which this namespace lacks. Without IPv6, the second setting fails.
   await host.processes.run('sysctl', ['-qw', 'net.ipv4.ip_nonlocal_bind=1', 'net.ipv6.ip_nonlocal_bind=1']);
+  await host.processes.run('/bin/sh', ['-c', `sysctl -qw "$0=$${firstPortVariable}"`, firstPortSetting]);
   const old = recordedAnswers(host, folders);
   await hideSockets(host, folders, old('/listeners'));
   await reachControlPlane(host, settings, revision);

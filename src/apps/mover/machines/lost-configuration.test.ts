@@ -78,3 +78,18 @@ for (const [target, expected] of [
     const begun = changes.flatMap(({ kind }) => (kind === 'begin' ? kind : []));
     assert.deepEqual([begun, problems.map(({ code }) => code)], [expected, ['revision-differs']]);
   });
+
+test('machines that differ in no selected label share a short list of losses', async () => {
+  const objects = Array.from({ length: 50 }, (_, i) => ({
+    apiVersion: 'networking.istio.io/v1',
+    kind: 'DestinationRule',
+    metadata: { namespace: 'tenant', name: `d${i}`, labels: { 'istio.io/rev': '1-2' } },
+    spec: { host: `h${i}.test` },
+  })).flatMap((each) => selectingOf(each));
+  const all = [machine, { ...machine, id: 'n', address: 'other', tags: { ...tags, [tagKeys.group]: 'shop/db' } }];
+  const rules = { targetOf: () => '1-1', slotOf: () => 0, mover: defaultMover };
+  const sources = { readConfiguration: async () => objects, readMeshes: async () => [] };
+  const [first, second] = withLost(all, [entry], rules, await readConfigurations(all, rules, sources));
+  assert.equal(first?.lost?.length, 10);
+  assert.equal(first.lost, second?.lost);
+});

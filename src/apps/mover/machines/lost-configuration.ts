@@ -2,6 +2,7 @@
 import { lostProblem } from '../../../core/admission/injectors/index.ts';
 import { proxyVersions } from '../../../core/rollout/fleet/index.ts';
 import type { Problem } from '../../../core/std/errors.ts';
+import { objectOf } from '../../../core/std/json.ts';
 import {
   entryFinder,
   groupOf,
@@ -16,8 +17,10 @@ import {
 import {
   distrustProblem,
   isConfiguration,
+  type Labels,
   lostSelections,
   machineGroupKey,
+  type ProxyVersions,
   revisionKey,
   type Selecting,
 } from '../../../core/workload/index.ts';
@@ -30,6 +33,8 @@ export interface ConfigurationSources extends MeshSource {
 
 interface Configuration {
   readonly objects: readonly Selecting[];
+  /** The labels that their selectors use. */
+  readonly labelKeys: ReadonlySet<string>;
   readonly distrust: (route: Route) => Problem | undefined;
 }
 
@@ -63,7 +68,11 @@ async function readFor(namespace: string, sources: ConfigurationSources): Promis
     if (!known.has(from)) known.set(from, distrustProblem(meshes, { from, to: target }));
     return known.get(from);
   };
-  return { objects, distrust };
+  const keys = objects.flatMap(({ selector: { matchLabels = {}, matchExpressions = [] } }) => [
+    ...Object.keys(matchLabels),
+    ...matchExpressions.map(({ key }) => key),
+  ]);
+  return { objects, labelKeys: new Set([revisionKey, ...keys]), distrust };
 }
 
 export function withLost(
@@ -72,16 +81,34 @@ export function withLost(
   rules: UpdateRules,
   configurations: Configurations,
 ): readonly Machine[] {
-  const [entriesOf, versions] = [entryFinder(entries), proxyVersions(rules.fleet)];
+  const [entriesOf, lossesOf] = [entryFinder(entries), lossFinder(proxyVersions(rules.fleet))];
   return machines.map((machine) => {
     const route = routeOf(machine, rules);
     const configuration = configurations.get(route?.namespace);
     if (route === undefined || configuration === undefined) return machine;
     if ('message' in configuration) return { ...machine, lost: [configuration] };
-    const found = lostSelections(configuration.objects, [changeOf(machine, entriesOf(machine)?.[0], route)], versions);
-    const lost = found.map((each) => lostProblem(each, versions, `machines with ${route.target}`));
-    return { ...machine, lost: lost.concat(configuration.distrust(route) ?? []) };
+    return { ...machine, lost: lossesOf(configuration, route, labelsOf(machine, entriesOf(machine)?.[0])) };
   });
+}
+
+/** Each group reports its losses, and a tenant can create any number of objects. */
+const mostLosses = 10;
+
+/** Machines share a result if they have the same values for all selectors, because comparing each machine with each object can take minutes. */
+function lossFinder(versions: ProxyVersions) {
+  const known = new Map<string, readonly Problem[]>();
+  return ({ objects, labelKeys, distrust }: Configuration, route: Route, all: Labels): readonly Problem[] => {
+    const labels = objectOf(Object.entries(all).filter(([key]) => labelKeys.has(key)));
+    const key = JSON.stringify([route, labels]);
+    const find = () =>
+      lostSelections(objects, [changeOf(labels, route)], versions)
+        .slice(0, mostLosses)
+        .map((each) => lostProblem(each, versions, `machines with ${route.target}`))
+        .concat(distrust(route) ?? []);
+    const lost = known.get(key) ?? find();
+    known.set(key, lost);
+    return lost;
+  };
 }
 
 type Route = Readonly<Record<'namespace' | 'from' | 'target', string>>;
@@ -94,12 +121,11 @@ function routeOf(machine: Reporting, { targetOf }: UpdateRules): Route | undefin
   return target === from || target === revisionOf(machine) ? undefined : { namespace, from, target };
 }
 
-function changeOf(machine: Machine, entry: WorkloadEntry | undefined, { namespace, from, target }: Route) {
-  const labels = {
-    ...entry?.spec?.labels,
-    ...entry?.metadata.labels,
-    [machineGroupKey]: groupOf(machine).split('/')[1] ?? '',
-  };
+function labelsOf(machine: Machine, entry: WorkloadEntry | undefined): Labels {
+  return { ...entry?.spec?.labels, ...entry?.metadata.labels, [machineGroupKey]: groupOf(machine).split('/')[1] ?? '' };
+}
+
+function changeOf(labels: Labels, { namespace, from, target }: Route) {
   return {
     namespace,
     // No controller or injector adds labels to a machine.
