@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectingOf } from '../../core/admission/injectors/index.ts';
+import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { lostObjects } from './lost-objects.ts';
 
 const old = { 'istio.io/rev': 'a-1' };
@@ -70,4 +71,19 @@ test("the Service of a StatefulSet's pod does not lose another pod", () => {
   const service = { ...named('v1', 'Service'), spec };
   const place = { namespace: 'shop', selecting: selectingOf(service) };
   assert.deepEqual(lostObjects(podWith(old), { revision: 'b-2', image: 'proxyv2:1.26.0' }, place), []);
+});
+
+test('many selectors that gain a pod give few warnings, and hide no selector that loses it', () => {
+  const key = 'istio.io/rev';
+  const of = (name: string, selector: object) => ({
+    kind: 'NetworkPolicy',
+    name,
+    namespace: 'shop',
+    path: [],
+    selector,
+  });
+  const gaining = of('a', { matchExpressions: [{ key, operator: 'NotIn', values: ['old'] }] });
+  const selecting = [...Array(100).fill(gaining), of('b', { matchLabels: { [key]: 'old' } })];
+  const found = lostObjects(injectedPod('old'), { revision: 'new', image: '' }, { namespace: 'shop', selecting });
+  assert.deepEqual([found.length, found.at(-1)?.code], [21, 'selector-loses-pods']);
 });

@@ -22,6 +22,8 @@ interface After extends Pick<Destination, 'revision' | 'image'> {
   readonly labels?: Labels;
 }
 
+const mostOfGroup = 20;
+
 export function lostObjects(
   pod: Pod,
   { revision, image, labels: newLabels = { [revisionKey]: revision } }: After,
@@ -44,5 +46,8 @@ export function lostObjects(
     ...lostFrom(configuration ?? [], { ...labels, [revisionKey]: old }, revision),
     ...lostFrom(selectors ?? [], labels, newLabels[revisionKey]),
   ];
-  return lost.map((each) => lostProblem(each, versions, `pods of ${revision}`));
+  // A move keeps these until its end, and a tenant can write thousands of selectors. Each group leads to another refusal or warning.
+  const groups = Map.groupBy(lost, ({ selecting, isGained }) => `${isConfiguration(selecting)} ${isGained}`);
+  const few = [...groups.values()].flatMap((group) => group.slice(0, mostOfGroup));
+  return few.map((each) => lostProblem(each, versions, `pods of ${revision}`));
 }

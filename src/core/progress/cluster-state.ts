@@ -83,13 +83,6 @@ export function isSeen({ seenAt }: MoverState, nowMs: number): boolean {
   return nowMs - (parseRfc3339(seenAt) ?? 0) <= clockSkewMs;
 }
 
-/** Adds the virtual machines that only the mover knows. The report of a mover that no longer runs would never go away. */
-export function withUnregistered(cluster: ClusterState, nowMs: number): ClusterState {
-  const { inventory, mover } = cluster;
-  if (mover?.unregistered === undefined || !isSeen(mover, nowMs)) return cluster;
-  return { ...cluster, inventory: { ...inventory, machines: [...(inventory.machines ?? []), ...mover.unregistered] } };
-}
-
 /** What the cluster's rules say about a namespace. */
 export function resolverOf({ rollouts, lock, fleet }: ClusterState): (namespace: string) => Assignment {
   return createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) }).resolve;

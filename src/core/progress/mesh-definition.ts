@@ -99,6 +99,7 @@ const mover = z.object({
   stuckGroups: z.array(stuckGroup).readonly().optional().describe('Groups of virtual machines that need help.'),
   machineWaves: z.array(wave).readonly().optional().describe('When the spread of their updates began.'),
   unregistered: z.array(machines).readonly().optional().describe('Virtual machines without a WorkloadEntry.'),
+  updating: z.array(machines).readonly().optional().describe('Virtual machines whose update can still fail.'),
   machineError: text.optional().describe('Why the last pass over the virtual machines has failed.'),
 } satisfies Shape<MoverState>);
 

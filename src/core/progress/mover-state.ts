@@ -15,12 +15,17 @@ export interface MoverState {
   readonly machineWaves?: readonly Wave[] | undefined;
   /** The virtual machines that have no WorkloadEntry. */
   readonly unregistered?: readonly Machines[] | undefined;
+  /** The virtual machines whose update can still fail, by their previous revision. */
+  readonly updating?: readonly Machines[] | undefined;
   /** Why the last pass over the virtual machines has failed. */
   readonly machineError?: string | undefined;
 }
 
 /** The part of the state that the passes over virtual machines find. */
-export type MachineState = Pick<MoverState, 'stuckGroups' | 'machineWaves' | 'unregistered' | 'machineError'>;
+export type MachineState = Pick<
+  MoverState,
+  'stuckGroups' | 'machineWaves' | 'unregistered' | 'updating' | 'machineError'
+>;
 
 /** A group of virtual machines that cannot finish its update without help. */
 export interface StuckGroup {

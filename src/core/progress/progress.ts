@@ -4,8 +4,9 @@ import { compareRevisions } from '../rollout/spec/index.ts';
 import { withoutUndefined } from '../std/json.ts';
 import { compareCodePoints } from '../std/order.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
-import { type ClusterState, moverCondition, withUnregistered } from './cluster-state.ts';
+import { type ClusterState, moverCondition } from './cluster-state.ts';
 import { expectedMoves, promisedByMs, waveFinder } from './dates.ts';
+import { withReportedMachines } from './reported-machines.ts';
 import type { Progress, Remaining, Share } from './schema.ts';
 import { reasonFinder } from './stragglers.ts';
 import { hasUnreadMachines, uncountedGroups } from './stuck-groups.ts';
@@ -22,7 +23,7 @@ export interface ProgressInput {
 
 export function progressOf(input: ProgressInput): Progress {
   const { unreachable } = input;
-  const found = input.clusters.map((cluster) => examine(withUnregistered(cluster, input.nowMs), input));
+  const found = input.clusters.map((cluster) => examine(withReportedMachines(cluster, input.nowMs), input));
   const all = found.flatMap(({ workloads }) => workloads);
   const stragglers = found.flatMap((each) => each.stragglers);
   const { doneBy, remaining } = withPromisedDates(found);

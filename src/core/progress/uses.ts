@@ -6,9 +6,10 @@ import { percentText } from '../rollout/spec/index.ts';
 import { pluralize } from '../std/pluralize.ts';
 import { adoptHint, defaultRevision, overridingLabel } from '../workload/index.ts';
 import { admissionUses } from './admission-uses.ts';
-import { type ClusterState, effectiveHolds, istiodServices, withUnregistered } from './cluster-state.ts';
+import { type ClusterState, effectiveHolds, istiodServices } from './cluster-state.ts';
 import { movedTagUses } from './moved-tags.ts';
 import { prunedUses } from './pruned-uses.ts';
+import { withReportedMachines } from './reported-machines.ts';
 import { stuckGroupUses, unreadMachineUses } from './stuck-groups.ts';
 import { workloadUses } from './workload-uses.ts';
 
@@ -59,7 +60,7 @@ function usesIn(revision: string, cluster: ClusterState, nowMs: number): readonl
     ...labelsOf(revision, inventory),
     ...workloadUses(revision, cluster),
     ...prunedUses(revision, cluster),
-    ...machineUses(revision, withUnregistered(cluster, nowMs).inventory),
+    ...machineUses(revision, withReportedMachines(cluster, nowMs).inventory),
     ...stuckGroupUses(cluster, nowMs),
     ...unreadMachineUses(cluster, nowMs),
   ];

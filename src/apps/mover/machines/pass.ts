@@ -20,12 +20,15 @@ import {
   revisionOf,
   type Starts,
   startFinder,
+  type TagChange,
   targetFor,
   type UpdateProblem,
   type UpdateRules,
   unregisteredMachines,
+  updatingMachines,
   type WorkloadEntry,
   watchedMachines,
+  withTags,
 } from '../../../core/vm/updates/index.ts';
 import type { Cloud } from '../../../ports/cloud.ts';
 import type { Log } from '../../../ports/log.ts';
@@ -83,12 +86,24 @@ export async function runPass(
   const { changes, problems } = decideUpdates(machines, { ...rules, ...memory.broken, isPaused, mover }, observedMs);
   const waves = machineWaves(machines, rules, observedMs);
   memory.starts = rememberStarts(starts, waves, rules);
-  context.onFound?.({ machineWaves: waves, unregistered: savedMachines(unregisteredMachines(machines, rules)) });
+  context.onFound?.({ machineWaves: waves, ...unlistedMachines(machines, changes, rules) });
   const current = changes.filter(({ machine }) => targetFor(machine, targetOf) === targetFor(machine, rules.targetOf));
   const { begun, failures } = await writeAll(current, context, { ...memory, leadership, observedMs });
   memory.failed = new Set(failures.map(({ path }) => path));
   memory.broken = rememberBegun(memory.broken, begun);
   return [...problems, ...failures];
+}
+
+/** Updates that are about to begin count too, because the next pass could come after the new proxy has connected. */
+function unlistedMachines(machines: readonly Machine[], changes: readonly TagChange[], rules: UpdateRules) {
+  const beginning = new Map(
+    changes.flatMap(({ kind, machine, tags }) => (kind === 'begin' ? [[machine.id, tags]] : [])),
+  );
+  const next = machines.map((each) => withTags(each, beginning.get(each.id) ?? {}));
+  return {
+    unregistered: savedMachines(unregisteredMachines(machines, rules)),
+    updating: savedMachines(updatingMachines(next, rules)),
+  };
 }
 
 /** Reads the health last, so that it is newer than a report that the new proxy serves. */

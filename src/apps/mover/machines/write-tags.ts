@@ -1,5 +1,12 @@
 // Writes the tags that a pass has chosen, at the pace that a cloud allows.
-import { groupOf, type TagChange, tagKeys, type UpdateProblem, withTags } from '../../../core/vm/updates/index.ts';
+import {
+  groupOf,
+  type TagChange,
+  tagKeys,
+  type UpdateProblem,
+  updateStartOf,
+  withTags,
+} from '../../../core/vm/updates/index.ts';
 import type { Cloud } from '../../../ports/cloud.ts';
 import type { Log } from '../../../ports/log.ts';
 
@@ -48,10 +55,11 @@ export async function writeAll(changes: readonly TagChange[], context: Dependenc
 }
 
 /** A pass may not have time for all changes. */
-function rankOf({ kind, machine }: TagChange): number {
-  if (machine.rejection !== undefined) return 3;
-  if (kind !== 'begin') return 2;
-  return machine.isHealthy ? 1 : 0;
+function rankOf({ kind, machine, tags }: TagChange): number {
+  if (machine.rejection !== undefined) return 4;
+  if (kind !== 'begin') return 3;
+  if (!machine.isHealthy) return 0;
+  return updateStartOf(withTags(machine, tags)).isRollback ? 1 : 2;
 }
 
 const messages = {

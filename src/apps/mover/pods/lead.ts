@@ -155,8 +155,8 @@ class Leader {
   #saved(schedule: Schedule, nowMs: number): MoverState {
     const found = this.#context.machineState?.();
     const known = found ? { ...this.#state?.mesh.status?.mover, ...found } : {};
-    const { stuckGroups, machineWaves, unregistered, machineError } = known;
-    const machines = withoutUndefined({ stuckGroups, machineWaves, unregistered, machineError });
+    const { stuckGroups, machineWaves, unregistered, updating, machineError } = known;
+    const machines = withoutUndefined({ stuckGroups, machineWaves, unregistered, updating, machineError });
     return { ...moverState(schedule, nowMs), ...machines };
   }
 

@@ -16,9 +16,10 @@ export {
   type Tags,
   tagKeys,
   targetFor,
+  updateStartOf,
   withTags,
 } from './machine.ts';
 export type { UpdateProblem } from './problems.ts';
 export { type BrokenMachines, rememberBegun, rememberBroken } from './removed.ts';
-export { unregisteredMachines } from './unregistered.ts';
+export { unregisteredMachines, updatingMachines } from './unregistered.ts';
 export { machineWaves, rememberStarts, type Starts, startFinder } from './waves.ts';

@@ -1,19 +1,42 @@
-// Counts the machines that have no WorkloadEntry. Nothing else in the cluster shows them.
+// Counts the machines whose revision no WorkloadEntry shows.
 
 import type { Machines } from '../../rollout/inventory/index.ts';
 import { compareCodePoints } from '../../std/order.ts';
 import type { UpdateRules } from './decide.ts';
-import { groupOf, hasCluster, type Machine, namespaceOf, servedRevision, tagKeys, updateOf } from './machine.ts';
+import {
+  groupOf,
+  hasCluster,
+  isChanging,
+  type Machine,
+  namespaceOf,
+  servedRevision,
+  tagKeys,
+  updateOf,
+} from './machine.ts';
+
+type Rules = Pick<UpdateRules, 'targetOf'>;
+
+/** The machines without a WorkloadEntry. */
+export function unregisteredMachines(machines: readonly Machine[], rules: Rules): readonly Machines[] {
+  const unregistered = machines.filter(({ isUnregistered }) => isUnregistered === true);
+  return countMachines(unregistered, countedRevision, rules);
+}
+
+/** The machines whose update can still fail, by their previous revision. Their entries already show the new one. */
+export function updatingMachines(machines: readonly Machine[], rules: Rules): readonly Machines[] {
+  return countMachines(machines.filter(isChanging), ({ tags }) => tags[tagKeys.previous] ?? '', rules);
+}
 
 /** Those that have to move come first. Machines without a revision are left out. */
-export function unregisteredMachines(
+function countMachines(
   machines: readonly Machine[],
-  { targetOf }: Pick<UpdateRules, 'targetOf'>,
+  revisionOf: (machine: Machine) => string | undefined,
+  { targetOf }: Rules,
 ): readonly Machines[] {
   const rows = new Map<string, Machines>();
   for (const machine of machines) {
-    const [namespace, revision] = [namespaceOf(machine), countedRevision(machine)];
-    if (machine.isUnregistered !== true || !hasCluster(machine) || namespace === undefined || revision === '') continue;
+    const [namespace, revision] = [namespaceOf(machine), revisionOf(machine)];
+    if (!hasCluster(machine) || namespace === undefined || revision === '') continue;
     const key = `${groupOf(machine)} ${revision}`;
     const workload = groupOf(machine).replace(namespace, 'WorkloadGroup');
     rows.set(key, { namespace, workload, revision, count: (rows.get(key)?.count ?? 0) + 1 });
