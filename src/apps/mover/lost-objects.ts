@@ -22,8 +22,6 @@ interface After extends Pick<Destination, 'revision' | 'image'> {
   readonly labels?: Labels;
 }
 
-const mostOfGroup = 20;
-
 export function lostObjects(
   pod: Pod,
   { revision, image, labels: newLabels = { [revisionKey]: revision } }: After,
@@ -46,8 +44,13 @@ export function lostObjects(
     ...lostFrom(configuration ?? [], { ...labels, [revisionKey]: old }, revision),
     ...lostFrom(selectors ?? [], labels, newLabels[revisionKey]),
   ];
-  // A move keeps these until its end, and a tenant can write thousands of selectors. Each group leads to another refusal or warning.
+  return fewOf(lost).map((each) => lostProblem(each, versions, `pods of ${revision}`));
+}
+
+const mostOfGroup = 20;
+
+/** A move keeps its warnings until its end, and a tenant can write thousands of selectors. Each group leads to another refusal or warning. */
+function fewOf<T extends { readonly selecting: Selecting; readonly isGained: boolean }>(lost: readonly T[]): T[] {
   const groups = Map.groupBy(lost, ({ selecting, isGained }) => `${isConfiguration(selecting)} ${isGained}`);
-  const few = [...groups.values()].flatMap((group) => group.slice(0, mostOfGroup));
-  return few.map((each) => lostProblem(each, versions, `pods of ${revision}`));
+  return [...groups.values()].flatMap((group) => group.slice(0, mostOfGroup));
 }
