@@ -7,7 +7,7 @@ import { killIfHung } from './hung-agent.ts';
 import { findJoiningDefect } from './joining-defect.ts';
 import { type Folders, slotPath, slots } from './layout.ts';
 import { hasRecordedAnswers } from './old-answers.ts';
-import { register, registerServing } from './register.ts';
+import { keepEntry, register } from './register.ts';
 import {
   fetchAdmin,
   findLast,
@@ -109,13 +109,13 @@ export class Proxies {
   }
 
   async #check(proxy: Watched): Promise<void> {
-    const { revision, isDraining = false } = proxy;
-    if (!isRunning(this.#host, proxy)) {
+    const [{ revision, isDraining = false }, hasEnded] = [proxy, !isRunning(this.#host, proxy)];
+    if (isDraining) keepEntry(this.#host, proxy, { hasEnded, serving: () => this.#open() });
+    if (hasEnded) {
       // Report the exit at once if another proxy runs, so that it is not drained.
       const mayWait = !isDraining && !(proxy.isReported && this.#watched.size > 1);
       if (mayWait && this.#host.clock.nowMs() - proxy.sinceMs < shortestRunMs) return;
       this.#watched.delete(proxy.pid);
-      if (isDraining) registerServing(this.#host, () => this.#open());
       if (isDraining && this.hasReady()) endOrphans(this.#host, this.#folders, () => this.#unusedSlots());
       if (isDraining) void this.#reportDrained(revision);
       else this.#feed({ kind: 'exited', revision, because: 'its agent ended', isCrash: true });

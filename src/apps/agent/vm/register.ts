@@ -1,7 +1,7 @@
 // Lets the proxy that serves take back the machine's WorkloadEntry, which belongs to the proxy that has connected to istiod last.
 import type { Host } from '../../../ports/host.ts';
 import { portsOf } from './layout.ts';
-import type { Running } from './running.ts';
+import { type Running, readAdmin } from './running.ts';
 
 /**
  * A new proxy that has failed may have registered the machine at its own control plane, which then removes the WorkloadEntry
@@ -16,9 +16,36 @@ export function register({ net }: Host, { slot }: Running): void {
  * istiod closes each connection after 30 minutes, so a draining proxy may have connected again and taken the WorkloadEntry back. The second
  * request is for an istiod that notices the end of that proxy late, and then ignores the first one.
  */
-export function registerServing(host: Host, serving: () => readonly Running[]): void {
+function registerServing(host: Host, serving: () => readonly Running[]): void {
   for (const delayMs of [0, 3000])
     host.clock.after(delayMs, () => {
       for (const each of serving()) register(host, each);
     });
+}
+
+const streamsPath = '/stats?usedonly&filter=cluster.xds-grpc.upstream_rq_total';
+/** Each registration costs istiod a full push, and a proxy whose istiod is down keeps opening streams. */
+const streamsEveryMs = 10_000;
+
+const seen = new WeakMap<Running, { readonly atMs: number; streams: string | undefined }>();
+
+/**
+ * Call it repeatedly with a draining proxy. When that proxy ends, or opens a new stream to its istiod, the serving proxy registers again.
+ * Otherwise the WorkloadEntry would be deleted if that istiod stopped.
+ */
+export function keepEntry(
+  host: Host,
+  draining: Running,
+  { hasEnded, serving }: { readonly hasEnded: boolean; readonly serving: () => readonly Running[] },
+): void {
+  if (hasEnded) return registerServing(host, serving);
+  const [last, atMs] = [seen.get(draining), host.clock.nowMs()];
+  if (last !== undefined && atMs - last.atMs < streamsEveryMs) return;
+  const now = { atMs, streams: last?.streams };
+  seen.set(draining, now);
+  const compare = (streams: string): void => {
+    if (streams !== (now.streams ?? streams)) registerServing(host, serving);
+    now.streams = streams;
+  };
+  readAdmin(host, draining.slot)(streamsPath, compare).catch(() => undefined);
 }
