@@ -83,7 +83,7 @@ test('many selectors that gain a pod give few warnings, and hide no selector tha
     selector,
   });
   const gaining = of('a', { matchExpressions: [{ key, operator: 'NotIn', values: ['old'] }] });
-  const many = [...Array(100).fill(gaining), of('b', { matchLabels: { [key]: 'old' } })];
-  const found = lostObjects(injectedPod('old'), { revision: 'new', image: '' }, { namespace: 'shop', selecting: many });
+  const all = [...Array(100).fill(gaining), of('b', { matchLabels: { [key]: 'old' } })];
+  const found = lostObjects(injectedPod('old'), { revision: 'new', image: '' }, { namespace: 'shop', selecting: all });
   assert.deepEqual([found.length, found.at(-1)?.code], [21, 'selector-loses-pods']);
 });
