@@ -23,7 +23,8 @@ function registerServing(host: Host, serving: () => readonly Running[]): void {
     });
 }
 
-const streamsPath = '/stats?usedonly&filter=cluster.xds-grpc.upstream_rq_total';
+/** Newer versions of Istio write a semicolon after the name of a cluster. */
+const streamsPath = `/stats?usedonly&filter=${encodeURIComponent('cluster.xds-grpc;?.upstream_rq_total')}`;
 /** Each registration costs istiod a full push, and a proxy whose istiod is down keeps opening streams. */
 const streamsEveryMs = 10_000;
 
