@@ -28,7 +28,11 @@ const setFleet = (text: string): void => writeFileSync(file('fairway.yml'), `${t
 
 const sameObjects: readonly (readonly [fleet: string, flags: string, values: string])[] = [
   ['mover: {pace: off}', '', 'mover.dryRun=false'],
-  ['mover: {pace: 7d}', '--proxy-image a.b/c d/', 'mover.proxyImages={a.b/c,d/}'],
+  [
+    'mover: {pace: 7d}',
+    '--proxy-image a.b/c d/ e:5/f:1.2 g/h:1@sha256:0 i:5',
+    'mover.proxyImages={a.b/c,d/,e:5/f:1.2,g/h:1@sha256:0,i:5}',
+  ],
   [
     'mover: {pace: now, ways: [replace]}',
     '--dry-run --istio-namespace mesh',

@@ -33,6 +33,13 @@
 {{/* The pattern for allowed images in a CEL string, as src/core/sidecar/handover/admission-policy.ts writes it. */}}
 {{- define "fairway.proxyImages" -}}
 {{- range $i, $image := .Values.mover.proxyImages -}}
-{{ if $i }}|{{ end }}{{ regexQuoteMeta $image | replace `\` `\\` }}{{ if not (regexMatch "[/:@]$" $image) }}([/:@]|$){{ end }}
+{{- $parts := splitList "@" $image -}}
+{{- $literal := regexQuoteMeta $image | replace `\` `\\` -}}
+{{- $repository := regexReplaceAll ":[^/:]*$" (first $parts) "" | regexQuoteMeta | replace `\` `\\` -}}
+{{- if $i }}|{{ end -}}
+{{- if regexMatch "[/:@]$" $image }}{{ $literal }}
+{{- else if gt (len $parts) 1 }}{{ $repository }}(:[^/@]+)?@{{ index $parts 1 | regexQuoteMeta | replace `\` `\\` }}(:|$)
+{{- else }}{{ $literal }}([/:@]|$){{ if contains "/" $image }}|{{ $repository }}(:[^/@]+)?@{{ end }}
+{{- end }}
 {{- end -}}
 {{- end -}}
