@@ -49,7 +49,10 @@ export function lostObjects(
 
 const mostOfGroup = 20;
 
-/** A move keeps its warnings until its end, and a tenant can write thousands of selectors. Each group leads to another refusal or warning. */
+/**
+ * A move keeps its warnings until its end, and a tenant can write thousands of selectors.
+ * Each group has its own limit, so that many warnings cannot hide the reason for a refusal.
+ */
 function fewOf<T extends { readonly selecting: Selecting; readonly isGained: boolean }>(lost: readonly T[]): T[] {
   const groups = Map.groupBy(lost, ({ selecting, isGained }) => `${isConfiguration(selecting)} ${isGained}`);
   return [...groups.values()].flatMap((group) => group.slice(0, mostOfGroup));

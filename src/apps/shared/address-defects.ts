@@ -35,6 +35,7 @@ export async function findMachineAddressDefect(proxies: Proxies): Promise<string
   const changed = await changedAddresses(proxies);
   const [port] = portsOf(changed);
   if (port === undefined) return undefined;
+  // Each Envoy has connected to its agent, so no connection at all means that it has not answered.
   const knowsCalls = await has(proxies.old, [called[0], /(::cx_total::)/g]);
   const entry = knowsCalls ? await findCalledEntry(proxies, changed) : `with the port ${port}`;
   return entry && `${describe(entry, 'machine')}. If you have switched DNS capture on, restart the machine`;

@@ -79,7 +79,7 @@ for (const [target, expected] of [
     assert.deepEqual([begun, problems.map(({ code }) => code)], [expected, ['revision-differs']]);
   });
 
-test('machines that differ in no selected label share a short list of losses', async () => {
+test('two machines share one list of at most ten lost objects', async () => {
   const objects = Array.from({ length: 50 }, (_, i) => ({
     apiVersion: 'networking.istio.io/v1',
     kind: 'DestinationRule',

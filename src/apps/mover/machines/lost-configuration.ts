@@ -94,7 +94,7 @@ export function withLost(
 /** Each group reports its losses, and a tenant can create any number of objects. */
 const mostLosses = 10;
 
-/** Machines share a result if they have the same values for all selectors, because comparing each machine with each object can take minutes. */
+/** Comparing each machine with each object can take minutes. So machines share a result if the labels that selectors use are equal. */
 function lossFinder(versions: ProxyVersions) {
   const known = new Map<string, readonly Problem[]>();
   return ({ objects, labelKeys, distrust }: Configuration, route: Route, all: Labels): readonly Problem[] => {

@@ -86,7 +86,7 @@ export async function runPass(
   const { changes, problems } = decideUpdates(machines, { ...rules, ...memory.broken, isPaused, mover }, observedMs);
   const waves = machineWaves(machines, rules, observedMs);
   memory.starts = rememberStarts(starts, waves, rules);
-  context.onFound?.({ machineWaves: waves, ...unlistedMachines(machines, changes, rules) });
+  context.onFound?.({ machineWaves: waves, ...reportedMachines(machines, changes, rules) });
   const current = changes.filter(({ machine }) => targetFor(machine, targetOf) === targetFor(machine, rules.targetOf));
   const { begun, failures } = await writeAll(current, context, { ...memory, leadership, observedMs });
   memory.failed = new Set(failures.map(({ path }) => path));
@@ -95,7 +95,7 @@ export async function runPass(
 }
 
 /** Updates that are about to begin count too, because the next pass could come after the new proxy has connected. */
-function unlistedMachines(machines: readonly Machine[], changes: readonly TagChange[], rules: UpdateRules) {
+function reportedMachines(machines: readonly Machine[], changes: readonly TagChange[], rules: UpdateRules) {
   const beginning = new Map(
     changes.flatMap(({ kind, machine, tags }) => (kind === 'begin' ? [[machine.id, tags]] : [])),
   );

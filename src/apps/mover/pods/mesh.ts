@@ -34,17 +34,15 @@ export async function writeStatus(cluster: Cluster, input: MeshStatusInput): Pro
   try {
     await patchStatus(cluster, { '/status': meshStatus(input) });
   } catch (error) {
-    // An old `Complete` would let a pipeline remove the old control plane.
-    const wasComplete = input.previous?.conditions?.some(
-      ({ type, status }) => type === 'Complete' && status === 'True',
-    );
-    await writeMoverState(
-      cluster,
-      input,
-      wasComplete === true && input.progress.state !== 'finished' ? 'remove' : 'keep',
-    );
+    await writeMoverState(cluster, input, isWronglyComplete(input) ? 'remove' : 'keep');
     throw error;
   }
+}
+
+/** An old `Complete` would let a pipeline remove the old control plane. */
+function isWronglyComplete({ previous, progress }: MeshStatusInput): boolean {
+  const wasComplete = previous?.conditions?.some(({ type, status }) => type === 'Complete' && status === 'True');
+  return wasComplete === true && progress.state !== 'finished';
 }
 
 /** Writes only the fields that need no progress, which include what the next leader and Krispr need. */

@@ -2,7 +2,7 @@
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { isGateway, type Pod, proxyName, proxyOf, proxyStatusOf } from './pod.ts';
 import { recordOf } from './record.ts';
-import { restartsAlways } from './same-image.ts';
+import { proxyRestartPolicy, restartsAlways } from './same-image.ts';
 import { isSwitchedOn } from './variables.ts';
 
 /** The kubelet waits longer before each restart that comes within this time after the one before. */
@@ -54,8 +54,7 @@ function policyObstacle(pod: Pod, image: string | undefined): string | undefined
   if (proxy?.restartPolicyRules?.some(({ action }) => action === 'RestartAllContainers') === true)
     return 'the proxy has the rule RestartAllContainers, so its restart could restart the application';
   if (restartsAlways(pod) || proxy?.image !== image) return undefined;
-  const policy = proxy?.restartPolicy ?? pod.spec.restartPolicy;
-  return `the proxy has restartPolicy ${policy}, so the kubelet restarts it only with another image`;
+  return `the proxy has restartPolicy ${proxyRestartPolicy(pod)}, so the kubelet restarts it only with another image`;
 }
 
 /** How long a proxy usually does not answer probes during its restart. */

@@ -3,8 +3,11 @@ import { type Pod, proxyListOf, proxyOf, proxyStatusOf } from './pod.ts';
 
 /** Whether the kubelet restarts the pod's own proxy after it has ended. A classic sidecar of a Job restarts only if its image changes. */
 export function restartsAlways(pod: Pod): boolean {
-  const policy = proxyOf(pod)?.restartPolicy ?? pod.spec.restartPolicy ?? 'Always';
-  return proxyListOf(pod) === 'initContainers' || policy === 'Always';
+  return proxyListOf(pod) === 'initContainers' || proxyRestartPolicy(pod) === 'Always';
+}
+
+export function proxyRestartPolicy(pod: Pod): string {
+  return proxyOf(pod)?.restartPolicy ?? pod.spec.restartPolicy ?? 'Always';
 }
 
 const suffix = '-restarted';
