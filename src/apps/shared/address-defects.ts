@@ -17,37 +17,47 @@ import {
 const allocated: Query = ['/listeners', /^.{1,256}?::((?:240\.240\.[\d.]{3,7}|\[2001:2:[\da-f:]{1,32}\]):\d{1,5})$/gm];
 const controlPlane: Query = ['/server_info', /"discoveryAddress": "(.{1,256}?)"/g];
 
-/** @param own the proxy that the injector added. `proxies.old` can be the bridge of an earlier move */
+/**
+ * The pod's DNS keeps the old addresses, so each ServiceEntry stops an upgrade. Only hosts that the pod has called stop a rescue.
+ * @param own the proxy that the injector added. `proxies.old` can be the bridge of an earlier move
+ */
 export async function findAddressDefect(proxies: Proxies, own: ReadAdmin): Promise<string | undefined> {
-  const [port] = portsOf(await changedAddresses(proxies));
-  if (port === undefined) return undefined;
+  const changed = await changedAddresses(proxies);
+  if (changed.size === 0) return undefined;
   // A proxy of the agent's own istiod has the same addresses as the agent.
   const ofAgent = await namesOf(own, controlPlane);
   if (ofAgent.size > 0 && (await without(ofAgent, proxies.fresh, controlPlane)).size === 0) return undefined;
-  return describe(`with the port ${port}`, 'pod');
+  const entry = await (proxies.isRescue === true ? findCalledEntry : findEntry)(proxies, changed);
+  return entry && describe(entry, 'pod');
 }
 
-/**
- * On a machine both agents answer queries while both proxies run, and applications cache the answers.
- * Only hosts that the machine has called count. Otherwise each team could stop all machines of the mesh with a ServiceEntry.
- */
+/** On a machine both agents answer queries while both proxies run, and applications cache the answers. */
 export async function findMachineAddressDefect(proxies: Proxies): Promise<string | undefined> {
   const changed = await changedAddresses(proxies);
-  const [port] = portsOf(changed);
-  if (port === undefined) return undefined;
-  // Each Envoy has connected to its agent, so no connection at all means that it has not answered.
-  const knowsCalls = await has(proxies.old, [called[0], /(::cx_total::)/g]);
-  const entry = knowsCalls ? await findCalledEntry(proxies, changed) : `with the port ${port}`;
+  const entry = changed.size === 0 ? undefined : await findCalledEntry(proxies, changed);
   return entry && `${describe(entry, 'machine')}. If you have switched DNS capture on, restart the machine`;
 }
 
-async function findCalledEntry({ old, fresh }: Proxies, addresses: ReadonlySet<string>): Promise<string | undefined> {
-  const clusters = await namesOf(old, called);
+/** Ignores hosts that the old proxy has not called. Otherwise each team could stop all proxies of the mesh with a ServiceEntry. */
+async function findCalledEntry(proxies: Proxies, addresses: ReadonlySet<string>): Promise<string | undefined> {
+  // Each Envoy has connected to its agent, so no connection at all means that it has not answered.
+  if (!(await has(proxies.old, [called[0], /(::cx_total::)/g]))) return await findEntry(proxies, addresses);
+  const clusters = await namesOf(proxies.old, called);
+  return await findHost(proxies.fresh, addresses, (cluster) => clusters.has(cluster));
+}
+
+async function findEntry({ fresh }: Proxies, addresses: ReadonlySet<string>): Promise<string> {
+  const [first = ''] = addresses;
+  return (await findHost(fresh, new Set([first]), () => true)) ?? `with the port ${portOf(first)}`;
+}
+
+/** Describes the first host that `counts`, of those that the listeners of these addresses lead to. */
+async function findHost(read: ReadAdmin, addresses: ReadonlySet<string>, counts: (cluster: string) => boolean) {
   const listeners = [...addresses].map((address) => address.replace(/^\[?(.*?)\]?:(\d+)$/, '$1_$2'));
   for (let i = 0; i < listeners.length; i += namesAtOnce) {
     const path = `/config_dump?resource=dynamic_listeners${onlyNames(listeners.slice(i, i + namesAtOnce))}`;
-    const [cluster] = clusters.intersection(await namesOf(fresh, [path, /"(outbound\|[^"\n]{1,256})"/g]));
-    const [, port, , host] = cluster?.split('|') ?? [];
+    const clusters = await namesOf(read, [path, /"(outbound\|[^"\n]{1,256})"/g]);
+    const [, port, , host] = [...clusters].find(counts)?.split('|') ?? [];
     if (host !== undefined) return `with the host ${escapeControls(`${host}:${port}`)}`;
   }
   return undefined;

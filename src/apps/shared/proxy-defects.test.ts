@@ -193,7 +193,7 @@ for (const [name, expected] of [
   ['db.test', /host db\.test:5432/],
   ['other.test', /^none$/],
 ] as const)
-  test(`a machine that has called ${name}, when db.test gets another address`, async () => {
+  test(`a proxy that has called ${name}, when db.test gets another address`, async () => {
     const old = envoy({
       '/listeners': 'a::240.240.0.3:5432',
       '/clusters': `outbound|5432||${name}::192.0.2.1:5432::cx_total::1`,
@@ -203,6 +203,8 @@ for (const [name, expected] of [
       [encodeURIComponent(String.raw`240\.240\.0\.4_5432`)]: '  "cluster": "outbound|5432||db.test"',
     });
     assert.match((await findTrialDefect({ old, fresh })) ?? 'none', expected);
+    assert.match((await findInPlaceDefect({ old, fresh, isRescue: true })) ?? 'none', expected);
+    assert.match((await findInPlaceDefect({ old, fresh })) ?? 'none', /host db\.test:5432/, 'an upgrade of a pod');
   });
 
 test('a lost backend does not stop the way back of a gateway', async () => {
