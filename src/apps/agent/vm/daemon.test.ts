@@ -255,15 +255,17 @@ function intercepts({ spawned }: ReturnType<typeof fakeHost>): readonly string[]
   return spawned.map(({ args }) => args[2] ?? '').filter((path) => path.endsWith('intercept.sh'));
 }
 
-test('without a state file, the next revision still gets a trial beside the running proxy', async () => {
-  const { fake, start } = machine({});
-  fake.files.remove(stateFile);
-  const record = { revision: '1-25-2', pid: 4711, startTicks: 99 };
-  fake.files.write(`${slotPath({ state: '', run: '/run/mxagent' }, 0)}.json`, JSON.stringify(record));
-  void start({}, 'run');
-  await fake.advance(9000);
-  assert.ok(fake.ran.some((command) => command.includes('try 1-26-0')));
-});
+for (const text of [undefined, '{}'])
+  test(`with ${text ?? 'no file'} as the state, the next revision still gets a trial beside the running proxy`, async () => {
+    const { fake, start } = machine({});
+    if (text === undefined) fake.files.remove(stateFile);
+    else fake.files.write(stateFile, text);
+    const record = { revision: '1-25-2', pid: 4711, startTicks: 99 };
+    fake.files.write(`${slotPath({ state: '', run: '/run/mxagent' }, 0)}.json`, JSON.stringify(record));
+    void start({}, 'run');
+    await fake.advance(9000);
+    assert.ok(fake.ran.some((command) => command.includes('try 1-26-0')));
+  });
 
 test('an invalid setting and a missing tag are logged once', async () => {
   const { fake, start } = machine({});

@@ -5,7 +5,7 @@ import type { Host } from '../../../ports/host.ts';
 import { keepEntry } from './register.ts';
 import type { Running } from './running.ts';
 
-test('the serving proxy registers again only after the draining one has opened a stream', async () => {
+test('the serving proxy registers again once in a long drain, and then only after the draining one has opened a stream', async () => {
   const state = { nowMs: 0, streams: 1, registrations: 0 };
   const fetch = async ({ path }: { readonly path: string }) => {
     if (path === '/reconnect') state.registrations++;
@@ -27,5 +27,5 @@ test('the serving proxy registers again only after the draining one has opened a
     await nextTurn();
     counts.push(state.registrations);
   }
-  assert.deepEqual(counts, [0, 0, 0, 2, 2]);
+  assert.deepEqual(counts, [0, 2, 2, 4, 4]);
 });

@@ -28,11 +28,12 @@ const streamsPath = `/stats?usedonly&filter=${encodeURIComponent('cluster.xds-gr
 /** Each registration costs istiod a full push, and a proxy whose istiod is down keeps opening streams. */
 const streamsEveryMs = 10_000;
 
-const seen = new WeakMap<Running, { readonly atMs: number; streams: string | undefined }>();
+const seen = new WeakMap<Running, { atMs: number; streams?: string }>();
 
 /**
  * Call it repeatedly with a draining proxy. When that proxy ends, or opens a new stream to its istiod, the serving proxy registers again.
- * Otherwise the WorkloadEntry would be deleted if that istiod stopped.
+ * Otherwise the WorkloadEntry would be deleted if that istiod stopped. The first answer counts as a new stream, because one can have
+ * opened while the new proxy joined, or while no daemon ran.
  */
 export function keepEntry(
   host: Host,
@@ -40,13 +41,14 @@ export function keepEntry(
   { hasEnded, serving }: { readonly hasEnded: boolean; readonly serving: () => readonly Running[] },
 ): void {
   if (hasEnded) return registerServing(host, serving);
-  const [last, atMs] = [seen.get(draining), host.clock.nowMs()];
-  if (last !== undefined && atMs - last.atMs < streamsEveryMs) return;
-  const now = { atMs, streams: last?.streams };
-  seen.set(draining, now);
+  const nowMs = host.clock.nowMs();
+  const last = seen.get(draining) ?? { atMs: nowMs };
+  seen.set(draining, last);
+  if (nowMs - last.atMs < streamsEveryMs) return;
+  last.atMs = nowMs;
   const compare = (streams: string): void => {
-    if (streams !== (now.streams ?? streams)) registerServing(host, serving);
-    now.streams = streams;
+    if (streams !== last.streams) registerServing(host, serving);
+    last.streams = streams;
   };
   readAdmin(host, draining.slot)(streamsPath, compare).catch(() => undefined);
 }

@@ -1,6 +1,6 @@
 // The daemon's state on the disk, and the pin that replaces the machine's tag.
 
-import { parseObject } from '../../../core/std/json.ts';
+import { asObject, parseObject } from '../../../core/std/json.ts';
 import { formatRfc3339 } from '../../../core/std/rfc3339.ts';
 import { type HostState, newHost } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
@@ -11,9 +11,10 @@ const statePath = ({ state }: Folders): string => `${state}/state.json`;
 const pinPath = ({ state }: Folders): string => `${state}/pin`;
 const diskErrorPath = ({ run }: Folders): string => `${run}/disk-error`;
 
-/** Undefined on a new machine. */
+/** Undefined on a new machine, and if the file is damaged. */
 export function readState({ files }: Host, folders: Folders): HostState | undefined {
-  return parseObject(files.read(statePath(folders)) ?? '') as HostState | undefined;
+  const state = parseObject(files.read(statePath(folders)) ?? '');
+  return asObject(state?.['phase'])['at'] === undefined ? undefined : (state as unknown as HostState);
 }
 
 /** If the file was removed while a proxy runs, the next revision still gets a trial, and that proxy drains. */
