@@ -1,5 +1,8 @@
-// Faults that need a real istiod. Each leaves the machine on the revision that it had.
+// Faults that need a real istiod. The machine keeps its revision, unless a function gets another one.
 import assert from 'node:assert/strict';
+import type { ChildProcess } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { portsOf } from '../../src/apps/agent/vm/layout.ts';
 import { eventually, type Mesh } from '../istiod/mesh.ts';
 import type { Machine } from '../vm/machine.ts';
 import { ports } from '../vm/ports.ts';
@@ -44,10 +47,34 @@ export async function failAfterTrial({ site, mesh, machine }: Scene): Promise<vo
 }
 
 /** An open connection keeps the old proxy running after it has closed its ports. */
-export async function endAgent({ site, machine }: Scene): Promise<void> {
+async function openConnection({ site, machine }: Scene): Promise<ChildProcess> {
   const request = `exec 3<> /dev/tcp/${machine.address}/${ports.app}; printf 'GET / HTTP/1.1\\r\\nHost: vm\\r\\n\\r\\n' >&3`;
-  const client = site.outside.start('bash', '-c', `${request}; head -c 1 <&3; exec sleep 60`);
+  const client = site.outside.start('bash', '-c', `${request}; head -c 1 <&3; exec sleep 120`);
   await new Promise((resolve) => client.stdout?.once('data', resolve));
+  return client;
+}
+
+/** The old proxy connects again during its drain, as it does when istiod closes an old connection. */
+export async function reconnectInDrain(scene: Scene, revision: string, isOwner: () => boolean): Promise<void> {
+  const { machine } = scene;
+  const client = await openConnection(scene);
+  const [old] = machine.status().proxies;
+  machine.setTag(revision);
+  await machine.logs(/now draining/);
+  // mxagent registers once after 10 s in any case.
+  await sleep(15_000);
+  const reconnect = `http://127.0.0.1:${portsOf(old?.slot ?? 0).status}/reconnect`;
+  assert.equal(machine.inside.run('curl', '-sf', '--noproxy', '*', '-XPOST', reconnect).status, 0);
+  await eventually('the old proxy has the entry', () => !isOwner());
+  await eventually('the new proxy has the entry again', isOwner);
+  assert.equal(machine.status().proxies.length, 2, 'the old proxy still drains');
+  client.kill();
+  await machine.serves(revision);
+}
+
+export async function endAgent(scene: Scene): Promise<void> {
+  const { site, machine } = scene;
+  const client = await openConnection(scene);
   const [old] = machine.status().proxies;
   assert.ok(old !== undefined);
   process.kill(old.pid, 'SIGTERM');

@@ -15,7 +15,7 @@ import { ports } from '../vm/ports.ts';
 import { assertNothingLost, startScript } from '../vm/scripts.ts';
 import { Site } from '../vm/site.ts';
 import { crashWhileBlocked, loseKeysWhileBlocked } from './blocked-envoy.ts';
-import { endAgent, failAfterTrial, failInTrial, isServed } from './faults.ts';
+import { endAgent, failAfterTrial, failInTrial, isServed, reconnectInDrain } from './faults.ts';
 
 /** istiod removes an entry 10 s after its proxy has disconnected. */
 const removalMs = 15_000;
@@ -79,6 +79,10 @@ test('a machine keeps one healthy WorkloadEntry during an upgrade, the way back,
   await endAgent({ site, mesh, machine });
   await sleep(removalMs);
   assert.equal(list().items.map(summarize).join(), healthyAt('1-32-0'));
+  for (const revision of ['1-31-0', '1-32-0'])
+    await reconnectInDrain({ site, mesh, machine }, revision, () =>
+      list().items.map(summarize).join().includes(revision),
+    );
   // The drain is shorter than the probe needs to fail.
   machine.setTag('1-31-0');
   await eventually('the new proxy has joined', () => machine.report().joined === '1-31-0');
@@ -87,9 +91,10 @@ test('a machine keeps one healthy WorkloadEntry during an upgrade, the way back,
   assert.match(list().items.map(summarize).join(), / False$/);
 });
 
-/** Adds a listener on the machine's address, which the network namespace of a trial lacks. */
-function bindAddress(mesh: Mesh, { address }: Machine): void {
-  const [port, hosts] = [{ number: 9099, protocol: 'HTTP_PROXY', name: 'proxy' }, ['*/*']];
+/** Adds a listener on the machine's address, with a port below 1024. The network namespace of a trial lacks the address and the setting. */
+function bindAddress(mesh: Mesh, { address, inside }: Machine): void {
+  assert.equal(inside.run('sysctl', '-qw', 'net.ipv4.ip_unprivileged_port_start=0').status, 0);
+  const [port, hosts] = [{ number: 99, protocol: 'HTTP_PROXY', name: 'proxy' }, ['*/*']];
   const spec = { egress: [{ port, bind: address, captureMode: 'NONE', hosts }, { hosts }] };
   mesh.apply({
     apiVersion: 'networking.istio.io/v1',
