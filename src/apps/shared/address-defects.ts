@@ -9,6 +9,7 @@ import {
   type Proxies,
   type Query,
   type ReadAdmin,
+  scan,
   wildcardPorts,
   without,
 } from './read-admin.ts';
@@ -38,33 +39,40 @@ export async function findMachineAddressDefect(proxies: Proxies): Promise<string
   return entry && `${describe(entry, 'machine')}. If you have switched DNS capture on, restart the machine`;
 }
 
-/** Ignores hosts that the old proxy has not called. Otherwise each team could stop all proxies of the mesh with a ServiceEntry. */
+/** Ignores hosts that the old proxy has not called. Otherwise any team's mistake in a ServiceEntry would stop all proxies of the mesh. */
 async function findCalledEntry(proxies: Proxies, addresses: ReadonlySet<string>): Promise<string | undefined> {
   // Each Envoy has connected to its agent, so no connection at all means that it has not answered.
   if (!(await has(proxies.old, [called[0], /(::cx_total::)/g]))) return await findEntry(proxies, addresses);
   const clusters = await namesOf(proxies.old, called);
-  return await findHost(proxies.fresh, addresses, (cluster) => clusters.has(cluster));
+  return await findRoute(proxies.fresh, addresses, (cluster) => clusters.has(cluster));
 }
 
 async function findEntry({ fresh }: Proxies, addresses: ReadonlySet<string>): Promise<string> {
   const [first = ''] = addresses;
-  return (await findHost(fresh, new Set([first]), () => true)) ?? `with the port ${portOf(first)}`;
+  return (await findRoute(fresh, new Set([first]), () => true)) ?? first;
 }
 
-/** Describes the first host that `counts`, of those that the listeners of these addresses lead to. */
-async function findHost(read: ReadAdmin, addresses: ReadonlySet<string>, counts: (cluster: string) => boolean) {
-  const listeners = [...addresses].map((address) => address.replace(/^\[?(.*?)\]?:(\d+)$/, '$1_$2'));
-  for (let i = 0; i < listeners.length; i += namesAtOnce) {
+const listenerOrCluster = /"(outbound\|[^"\n]{1,256}|(?<="name": ")[\da-f.:]{7,45}_\d{1,5})"/g;
+
+/** Describes the first address whose listener leads to a cluster that `counts`. With a VirtualService, that is not the ServiceEntry's own host. */
+async function findRoute(read: ReadAdmin, addresses: ReadonlySet<string>, counts: (cluster: string) => boolean) {
+  const names = new Map([...addresses].map((address) => [address.replace(/^\[?(.*?)\]?:(\d+)$/, '$1_$2'), address]));
+  const listeners = [...names.keys()];
+  let [address, found]: (string | undefined)[] = [];
+  for (let i = 0; i < listeners.length && found === undefined; i += namesAtOnce) {
     const path = `/config_dump?resource=dynamic_listeners${onlyNames(listeners.slice(i, i + namesAtOnce))}`;
-    const clusters = await namesOf(read, [path, /"(outbound\|[^"\n]{1,256})"/g]);
-    const [, port, , host] = [...clusters].find(counts)?.split('|') ?? [];
-    if (host !== undefined) return `with the host ${escapeControls(`${host}:${port}`)}`;
+    await scan(read, [path, listenerOrCluster], (name) => {
+      address = names.get(name) ?? address;
+      const [, port, , host] = name.split('|');
+      if (host !== undefined && counts(name))
+        found ??= `${address}, which leads to ${escapeControls(`${host}:${port}`)}`;
+    });
   }
-  return undefined;
+  return found;
 }
 
 function describe(entry: string, host: 'pod' | 'machine'): string {
-  return `the new proxy expects another address than the ${host}'s DNS has for a ServiceEntry ${entry}; give it the same address in both revisions, set the same PILOT_ENABLE_IP_AUTOALLOCATE in both istiods, or replace the ${host}`;
+  return `the new proxy expects another address than the ${host}'s DNS has for a ServiceEntry: ${entry}; give it the same address in both revisions, set the same PILOT_ENABLE_IP_AUTOALLOCATE in both istiods, or replace the ${host}`;
 }
 
 /** The new addresses on ports that have lost a listener. Without a new address, a wildcard has replaced the listener, or its ServiceEntry was deleted. */

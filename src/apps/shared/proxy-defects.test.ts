@@ -183,14 +183,14 @@ for (const [before, after, isLost] of [
 ] as const)
   test(`listeners on [${after.join()}] instead of [${before.join()}] are ${isLost ? 'a' : 'no'} defect in the same pod`, async () => {
     const [old, fresh] = [sidecar('a', ...before), sidecar('b', ...after)];
-    assert.equal((await findInPlaceDefect({ old, fresh }))?.includes('port 5432') === true, isLost);
+    assert.equal((await findInPlaceDefect({ old, fresh }))?.includes(`${after.at(-1)}:5432`) === true, isLost);
     assert.equal(await findInPlaceDefect({ old, fresh }, sidecar('b')), undefined, "it has the agent's istiod");
     assert.equal((await findTrialDefect({ old, fresh }))?.endsWith('the machine') === true, isLost);
     assert.equal(await findDefect({ old, fresh }), undefined, 'a new pod has its own agent');
   });
 
 for (const [name, expected] of [
-  ['db.test', /host db\.test:5432/],
+  ['db.test', /0\.4:5432, which leads to db\.test:5432/],
   ['other.test', /^none$/],
 ] as const)
   test(`a proxy that has called ${name}, when db.test gets another address`, async () => {
@@ -200,11 +200,16 @@ for (const [name, expected] of [
     });
     const fresh = envoy({
       '/listeners': 'a::240.240.0.4:5432',
-      [encodeURIComponent(String.raw`240\.240\.0\.4_5432`)]: '  "cluster": "outbound|5432||db.test"',
+      [encodeURIComponent(String.raw`240\.240\.0\.4_5432`)]:
+        '"name": "240.240.0.4_5432",\n"cluster": "outbound|5432||db.test"',
     });
     assert.match((await findTrialDefect({ old, fresh })) ?? 'none', expected);
     assert.match((await findInPlaceDefect({ old, fresh, isRescue: true })) ?? 'none', expected);
-    assert.match((await findInPlaceDefect({ old, fresh })) ?? 'none', /host db\.test:5432/, 'an upgrade of a pod');
+    assert.match(
+      (await findInPlaceDefect({ old, fresh })) ?? 'none',
+      /0\.4:5432, which leads to db\.test:5432/,
+      'an upgrade of a pod',
+    );
   });
 
 test('a lost backend does not stop the way back of a gateway', async () => {
