@@ -87,3 +87,12 @@ test('many selectors that gain a pod give few warnings, and hide no selector tha
   const found = lostObjects(injectedPod('old'), { revision: 'new', image: '' }, { namespace: 'shop', selecting: all });
   assert.deepEqual([found.length, found.at(-1)?.code], [21, 'selector-loses-pods']);
 });
+
+test("another team's objects do not hide those of the pod's namespace, and are counted", () => {
+  const selector = { matchLabels: { 'istio.io/rev': 'old' } };
+  const of = (namespace: string) => ({ kind: 'DestinationRule', name: 'a', namespace, path: [], selector });
+  const all = [...Array(30).fill(of('other')), of('shop')];
+  const found = lostObjects(injectedPod('old'), { revision: 'new', image: '' }, { namespace: 'shop', selecting: all });
+  assert.deepEqual([found.length, found[0]?.path], [20, 'shop/DestinationRule/a']);
+  assert.match(found.at(-1)?.message ?? '', /\(and 11 more warnings of this kind\)$/);
+});

@@ -1,5 +1,5 @@
 // The objects that lose a pod when it moves: a Service that selects it by its revision, or configuration for the old revision.
-import { lostProblem } from '../../core/admission/injectors/index.ts';
+import { firstLosses } from '../../core/admission/injectors/index.ts';
 import { proxyVersions } from '../../core/rollout/fleet/index.ts';
 import { type Destination, type Pod, proxyOf } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
@@ -44,16 +44,5 @@ export function lostObjects(
     ...lostFrom(configuration ?? [], { ...labels, [revisionKey]: old }, revision),
     ...lostFrom(selectors ?? [], labels, newLabels[revisionKey]),
   ];
-  return fewOf(lost).map((each) => lostProblem(each, versions, `pods of ${revision}`));
-}
-
-const mostOfGroup = 20;
-
-/**
- * A move keeps its warnings until its end, and a tenant can write thousands of selectors.
- * Each group has its own limit, so that many warnings cannot hide the reason for a refusal.
- */
-function fewOf<T extends { readonly selecting: Selecting; readonly isGained: boolean }>(lost: readonly T[]): T[] {
-  const groups = Map.groupBy(lost, ({ selecting, isGained }) => `${isConfiguration(selecting)} ${isGained}`);
-  return [...groups.values()].flatMap((group) => group.slice(0, mostOfGroup));
+  return firstLosses(lost, versions, `pods of ${revision}`);
 }

@@ -90,6 +90,6 @@ test('two machines share one list of at most ten lost objects', async () => {
   const rules = { targetOf: () => '1-1', slotOf: () => 0, mover: defaultMover };
   const sources = { readConfiguration: async () => objects, readMeshes: async () => [] };
   const [first, second] = withLost(all, [entry], rules, await readConfigurations(all, rules, sources));
-  assert.equal(first?.lost?.length, 10);
+  assert.equal(first?.lost?.length, 20);
   assert.equal(first.lost, second?.lost);
 });

@@ -1,5 +1,5 @@
 // Finds Istio's configuration that machines would lose with their next revision, such as an AuthorizationPolicy for only one revision.
-import { lostProblem } from '../../../core/admission/injectors/index.ts';
+import { firstLosses } from '../../../core/admission/injectors/index.ts';
 import { proxyVersions } from '../../../core/rollout/fleet/index.ts';
 import type { Problem } from '../../../core/std/errors.ts';
 import { objectOf } from '../../../core/std/json.ts';
@@ -91,20 +91,16 @@ export function withLost(
   });
 }
 
-/** Each group reports its losses, and a tenant can create any number of objects. */
-const mostLosses = 10;
-
 /** Comparing each machine with each object can take minutes. So machines share a result if the labels that selectors use are equal. */
 function lossFinder(versions: ProxyVersions) {
   const known = new Map<string, readonly Problem[]>();
   return ({ objects, labelKeys, distrust }: Configuration, route: Route, all: Labels): readonly Problem[] => {
     const labels = objectOf(Object.entries(all).filter(([key]) => labelKeys.has(key)));
     const key = JSON.stringify([route, labels]);
-    const find = () =>
-      lostSelections(objects, [changeOf(labels, route)], versions)
-        .slice(0, mostLosses)
-        .map((each) => lostProblem(each, versions, `machines with ${route.target}`))
-        .concat(distrust(route) ?? []);
+    const find = () => {
+      const losses = lostSelections(objects, [changeOf(labels, route)], versions);
+      return firstLosses(losses, versions, `machines with ${route.target}`).concat(distrust(route) ?? []);
+    };
     const lost = known.get(key) ?? find();
     known.set(key, lost);
     return lost;

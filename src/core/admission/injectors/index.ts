@@ -19,6 +19,7 @@ export {
 } from './configuration.ts';
 export { diagnose, type Snapshot } from './diagnose.ts';
 export { classFindings, restored } from './findings.ts';
+export { firstLosses } from './first-losses.ts';
 export { lifecycleFindings } from './lifecycle-findings.ts';
 export { skipsNamespace } from './limited.ts';
 export { type LabelledNamespace, namespaceFindings } from './namespace-findings.ts';
@@ -37,7 +38,6 @@ export type { RunningProxies } from './proxy-findings.ts';
 export { remoteFindings } from './remote.ts';
 export {
   leanSelectingOf,
-  lostProblem,
   type RunningLabels,
   type SelectingObject,
   selectingFindings,
