@@ -2,13 +2,27 @@
 import type { Machines } from '../rollout/inventory/index.ts';
 import { type ClusterState, isSeen } from './cluster-state.ts';
 
-/** The report of a mover that no longer runs is ignored, because it would never go away. */
+/** The inventory in which each machine counts once. */
 export function withReportedMachines(cluster: ClusterState, nowMs: number): ClusterState {
-  const { inventory, mover } = cluster;
-  if (mover?.unregistered === undefined || !isSeen(mover, nowMs)) return cluster;
-  let machines: readonly Machines[] = [...(inventory.machines ?? []), ...mover.unregistered];
-  for (const updating of mover.updating ?? []) machines = withPrevious(machines, updating);
-  return { ...cluster, inventory: { ...inventory, machines } };
+  const { known, updating } = machinesOf(cluster, nowMs);
+  if (known === undefined) return cluster;
+  return { ...cluster, inventory: { ...cluster.inventory, machines: updating.reduce(withPrevious, known) } };
+}
+
+/** A machine needs both of its revisions during an update, so it can count twice. */
+export function machinesInUse(cluster: ClusterState, nowMs: number): readonly Machines[] {
+  const { known = [], updating } = machinesOf(cluster, nowMs);
+  const keys = new Set(known.map(keyOf));
+  return [...known, ...updating.filter((each) => !keys.has(keyOf(each)))];
+}
+
+const keyOf = ({ namespace, workload, revision }: Machines): string => `${namespace}/${workload} ${revision}`;
+
+/** The report of a mover that no longer runs is ignored, because it would never go away. */
+function machinesOf({ inventory: { machines }, mover }: ClusterState, nowMs: number) {
+  if (mover?.unregistered === undefined || !isSeen(mover, nowMs)) return { known: machines, updating: [] };
+  const known: readonly Machines[] = [...(machines ?? []), ...mover.unregistered];
+  return { known, updating: mover.updating ?? [] };
 }
 
 /** A group uses its previous revision until its last update has ended, although all its entries show the new one before. */

@@ -28,7 +28,6 @@ import {
   updatingMachines,
   type WorkloadEntry,
   watchedMachines,
-  withTags,
 } from '../../../core/vm/updates/index.ts';
 import type { Cloud } from '../../../ports/cloud.ts';
 import type { Log } from '../../../ports/log.ts';
@@ -94,15 +93,10 @@ export async function runPass(
   return [...problems, ...failures];
 }
 
-/** Updates that are about to begin count too, because the next pass could come after the new proxy has connected. */
 function reportedMachines(machines: readonly Machine[], changes: readonly TagChange[], rules: UpdateRules) {
-  const beginning = new Map(
-    changes.flatMap(({ kind, machine, tags }) => (kind === 'begin' ? [[machine.id, tags]] : [])),
-  );
-  const next = machines.map((each) => withTags(each, beginning.get(each.id) ?? {}));
   return {
     unregistered: savedMachines(unregisteredMachines(machines, rules)),
-    updating: savedMachines(updatingMachines(next, rules)),
+    updating: savedMachines(updatingMachines(machines, changes, rules)),
   };
 }
 

@@ -16,9 +16,10 @@ test('unhealthy machines and rollbacks get their tags before upgrades', async ()
     change('rejected', ' rollback', { rejection: 1 }),
     change('upgrade', ''),
     change('rollback', ' rollback'),
+    { ...change('retry', ''), kind: 'retry' as const },
     change('unhealthy', ' unhealthy', { isHealthy: false }),
   ];
   const writing = { rejected: new Set<string>(), leadership: new AbortController().signal, observedMs: 0 };
   await writeAll(changes, { cloud, log, nowMs: () => 0, sleep: () => Promise.resolve() }, writing);
-  assert.deepEqual(order, ['unhealthy', 'rollback', 'upgrade', 'rejected']);
+  assert.deepEqual(order, ['unhealthy', 'rollback', 'retry', 'upgrade', 'rejected']);
 });

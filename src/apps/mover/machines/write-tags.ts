@@ -57,6 +57,7 @@ export async function writeAll(changes: readonly TagChange[], context: Dependenc
 /** A pass may not have time for all changes. */
 function rankOf({ kind, machine, tags }: TagChange): number {
   if (machine.rejection !== undefined) return 4;
+  if (kind === 'retry') return 1;
   if (kind !== 'begin') return 3;
   if (!machine.isHealthy) return 0;
   return updateStartOf(withTags(machine, tags)).isRollback ? 1 : 2;

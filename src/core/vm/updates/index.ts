@@ -1,4 +1,6 @@
 // Public API of updates: which virtual machines get another revision next.
+
+export { unregisteredMachines, updatingMachines } from './counted.ts';
 export { type CrashTimes, markCrashing, watchedMachines } from './crashing.ts';
 export { type Decision, decideUpdates, type TagChange, type UpdateRules } from './decide.ts';
 export { type Forecast, forecastUpdates } from './forecast.ts';
@@ -21,5 +23,4 @@ export {
 } from './machine.ts';
 export type { UpdateProblem } from './problems.ts';
 export { type BrokenMachines, rememberBegun, rememberBroken } from './removed.ts';
-export { unregisteredMachines, updatingMachines } from './unregistered.ts';
 export { machineWaves, rememberStarts, type Starts, startFinder } from './waves.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { unregisteredMachines, updatingMachines } from './counted.ts';
 import { type Machine, tagKeys } from './machine.ts';
-import { unregisteredMachines } from './unregistered.ts';
 
 function machine(revision: string, more: Partial<Machine> = {}, cluster = 'eu'): Machine {
   const tags = { [tagKeys.group]: 'shop/web', [tagKeys.cluster]: cluster, [tagKeys.revision]: revision };
@@ -32,3 +32,13 @@ for (const [previous, expected] of [
       [expected],
     );
   });
+
+test('a rollback counts for the revision that it leaves, from the pass that begins it', () => {
+  const tags = { ...machine('old').tags, [tagKeys.updating]: '2026-01-01T00:00:00Z rollback', [tagKeys.previous]: '' };
+  const draining = machine('old', { tags, report: { isIdle: false, serving: 'new', joined: 'old' } });
+  const [beginning, waiting] = [machine('new', { id: 'i-2' }), machine('new', { id: 'i-3' })];
+  const changes = [{ kind: 'begin', machine: beginning, tags }] as const;
+  assert.deepEqual(updatingMachines([draining, beginning, waiting], changes, { targetOf: () => 'old' }), [
+    { namespace: 'shop', workload: 'WorkloadGroup/web', revision: 'new', count: 2 },
+  ]);
+});

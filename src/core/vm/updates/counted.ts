@@ -2,7 +2,7 @@
 
 import type { Machines } from '../../rollout/inventory/index.ts';
 import { compareCodePoints } from '../../std/order.ts';
-import type { UpdateRules } from './decide.ts';
+import type { TagChange, UpdateRules } from './decide.ts';
 import {
   groupOf,
   hasCluster,
@@ -22,20 +22,29 @@ export function unregisteredMachines(machines: readonly Machine[], rules: Rules)
   return countMachines(unregistered, countedRevision, rules);
 }
 
-/** The machines whose update can still fail, by their previous revision. Their entries already show the new one. */
-export function updatingMachines(machines: readonly Machine[], rules: Rules): readonly Machines[] {
-  return countMachines(machines.filter(isChanging), ({ tags }) => tags[tagKeys.previous] ?? '', rules);
+/**
+ * The machines whose update can still fail, by the revision that they leave. Their entries may already show the new one.
+ * Updates that are about to begin count too, because the next pass could come after the new proxy has connected.
+ */
+export function updatingMachines(
+  machines: readonly Machine[],
+  changes: readonly TagChange[],
+  rules: Rules,
+): readonly Machines[] {
+  const beginning = new Set(changes.flatMap(({ kind, machine }) => (kind === 'begin' ? [machine.id] : [])));
+  const updating = machines.filter((each) => isChanging(each) || beginning.has(each.id));
+  return countMachines(updating, (each) => countedRevision(each) ?? '', rules);
 }
 
 /** Those that have to move come first. Machines without a revision are left out. */
 function countMachines(
   machines: readonly Machine[],
-  revisionOf: (machine: Machine) => string | undefined,
+  countsAs: (machine: Machine) => string | undefined,
   { targetOf }: Rules,
 ): readonly Machines[] {
   const rows = new Map<string, Machines>();
   for (const machine of machines) {
-    const [namespace, revision] = [namespaceOf(machine), revisionOf(machine)];
+    const [namespace, revision] = [namespaceOf(machine), countsAs(machine)];
     if (!hasCluster(machine) || namespace === undefined || revision === '') continue;
     const key = `${groupOf(machine)} ${revision}`;
     const workload = groupOf(machine).replace(namespace, 'WorkloadGroup');
