@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { proxyFor } from './proxy-for.ts';
+import { nodeProxyEnv, proxyFor } from './proxy-for.ts';
 
 const rows: readonly (readonly [host: string, noProxy: string, usesProxy: boolean])[] = [
   ['api.example', '', true],
@@ -23,4 +23,15 @@ for (const [host, noProxy, usesProxy] of rows)
   test(`${host} is reached ${usesProxy ? 'through the proxy' : 'directly'} with NO_PROXY=${noProxy}`, () => {
     const proxy = proxyFor(new URL(`https://${host}`), { https_proxy: 'proxy:3128', NO_PROXY: noProxy });
     assert.equal(proxy, usesProxy ? 'http://proxy:3128' : undefined);
+  });
+
+test('an address without a scheme gets one for Node', () => {
+  assert.deepEqual(nodeProxyEnv({ https_proxy: 'proxy:3128', A: 'b' }), { https_proxy: 'http://proxy:3128/', A: 'b' });
+});
+
+for (const address of ['http://u:secret/pw#@proxy:3128', 'http://u:secret%zz@proxy'])
+  test(`the error for ${address} does not show the password`, () => {
+    assert.throws(() => nodeProxyEnv({ HTTPS_PROXY: address }), {
+      message: 'HTTPS_PROXY is not the address of a proxy',
+    });
   });

@@ -1,6 +1,7 @@
 // Chooses the proxy for a server by HTTPS_PROXY and NO_PROXY, as Go's httpproxy does for kubectl. Node's option `proxyEnv`
 // has no CIDR ranges, also sends requests for this machine to the proxy, and would not apply to the library's WebSockets.
 import { BlockList, isIP } from 'node:net';
+import { UsageError } from '../../core/std/errors.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -12,7 +13,36 @@ export function proxyFor({ protocol, hostname, port }: URL, env: Environment): s
   if (proxy === '' || host === 'localhost') return undefined;
   const entries = ['127.0.0.0/8', '::1', ...read('NO_PROXY').toLowerCase().split(',')];
   if (entries.some((entry) => matches(entry.trim(), { host, port: port || usualPort }))) return undefined;
-  return proxy.includes('://') ? proxy : `http://${proxy}`;
+  return withScheme(proxy);
+}
+
+const withScheme = (address: string): string => (address.includes('://') ? address : `http://${address}`);
+
+/**
+ * The value for Node's option `proxyEnv`. Node rejects an address without a scheme, and its error shows the password.
+ * @throws UsageError if the address of a proxy is invalid
+ */
+export function nodeProxyEnv(env: Environment): Environment {
+  const checked = { ...env };
+  for (const name of ['HTTPS_PROXY', 'https_proxy', 'HTTP_PROXY', 'http_proxy']) {
+    if (!env[name]) continue;
+    const url = URL.parse(withScheme(env[name]));
+    if (url === null || !canDecode(`${url.username}:${url.password}`))
+      throw new UsageError(`${name} is not the address of a proxy`, {
+        hint: 'write http://USER:PASSWORD@HOST:PORT, and percent-encode special characters in the password',
+      });
+    checked[name] = url.href;
+  }
+  return checked;
+}
+
+function canDecode(text: string): boolean {
+  try {
+    decodeURIComponent(text);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** `example.com` matches this name and those below it; `.example.com` and `*.example.com` match only those below it. */

@@ -5,6 +5,7 @@ import { Agent, request as secureRequest } from 'node:https';
 import { readText } from '../../adapters/kube/read-text.ts';
 import { failOnUpgrade } from '../../adapters/node/fail-on-upgrade.ts';
 import { trustMachineRoots } from '../../adapters/node/machine-roots.ts';
+import { nodeProxyEnv } from '../../adapters/node/proxy-for.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { requireSafe } from './config-place.ts';
 import type { Io } from './io.ts';
@@ -18,7 +19,7 @@ export async function download(address: URL, { env }: Pick<Io, 'env'>): Promise<
   const signal = AbortSignal.timeout(timeoutMs);
   trustMachineRoots();
   // Follows HTTPS_PROXY and NO_PROXY; Node before 24.5 ignores the option.
-  const agent = new Agent({ proxyEnv: env });
+  const agent = new Agent({ proxyEnv: nodeProxyEnv(env) });
   try {
     let url = address;
     for (let redirects = 0; redirects <= maxRedirects; redirects++) {

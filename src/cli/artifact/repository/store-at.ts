@@ -1,6 +1,7 @@
 // Finds the store at an address.
 import http from 'node:http';
 import { resolve } from 'node:path';
+import { nodeProxyEnv } from '../../../adapters/node/proxy-for.ts';
 import { UsageError } from '../../../core/std/errors.ts';
 import { withoutCredentials } from '../../../core/std/without-credentials.ts';
 import { requireClearHost } from '../../shared/config-place.ts';
@@ -15,10 +16,10 @@ export async function storeAt(address: string, { cwd, env }: Pick<Io, 'cwd' | 'e
   const url = URL.parse(address);
   if (url !== null && (kind === 'http' || kind === 'https')) {
     // Node's fetch has no option for a proxy. Node before 24.14 lacks this function.
-    http.setGlobalProxyFromEnv?.(env);
+    http.setGlobalProxyFromEnv?.(nodeProxyEnv(env));
     return webStore(url);
   }
-  if (url !== null && kind === 's3') return (await import('./s3-store.ts')).s3Store(url, env);
+  if (url !== null && kind === 's3') return (await import('./s3-store.ts')).s3Store(url, nodeProxyEnv(env));
   throw new UsageError(`${withoutCredentials(address)} is not the address of a store`, {
     hint: 'use a folder, https://… or s3://BUCKET/…',
   });
