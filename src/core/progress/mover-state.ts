@@ -15,7 +15,7 @@ export interface MoverState {
   readonly machineWaves?: readonly Wave[] | undefined;
   /** The virtual machines that have no WorkloadEntry. */
   readonly unregistered?: readonly Machines[] | undefined;
-  /** The virtual machines whose update can still fail, by their previous revision. */
+  /** The virtual machines whose update can still fail, by the revisions that they need. */
   readonly updating?: readonly Machines[] | undefined;
   /** Why the last pass over the virtual machines has failed. */
   readonly machineError?: string | undefined;

@@ -9,7 +9,7 @@ import { admissionUses } from './admission-uses.ts';
 import { type ClusterState, effectiveHolds, istiodServices } from './cluster-state.ts';
 import { movedTagUses } from './moved-tags.ts';
 import { prunedUses } from './pruned-uses.ts';
-import { machinesInUse } from './reported-machines.ts';
+import { withReportedMachines } from './reported-machines.ts';
 import { stuckGroupUses, unreadMachineUses } from './stuck-groups.ts';
 import { workloadUses } from './workload-uses.ts';
 
@@ -60,7 +60,7 @@ function usesIn(revision: string, cluster: ClusterState, nowMs: number): readonl
     ...labelsOf(revision, inventory),
     ...workloadUses(revision, cluster),
     ...prunedUses(revision, cluster),
-    ...machineUses(revision, { ...inventory, machines: machinesInUse(cluster, nowMs) }),
+    ...machineUses(revision, withReportedMachines(cluster, nowMs).inventory),
     ...stuckGroupUses(cluster, nowMs),
     ...unreadMachineUses(cluster, nowMs),
   ];

@@ -34,13 +34,13 @@ const [mostGroups, longestMessage] = [100, 400];
 
 export const shortMessage = (text: string): string => cutText(text.toWellFormed(), longestMessage);
 
-/** The first problem of each group of virtual machines. A message can have text from a machine. */
+/** The first problem of each group of virtual machines. The name and the message can have text from a machine. */
 export function stuckGroups(problems: readonly (Problem & { readonly stuckGroup?: string })[]): readonly StuckGroup[] {
   const found = new Map<string, StuckGroup>();
   for (const { stuckGroup: group, path = group, message, hint = "see the mover's log" } of problems) {
     if (group === undefined || found.has(group)) continue;
     const text = path === group ? message : `${path}: ${message}`;
-    found.set(group, { group, message: shortMessage(text), remedy: hint });
+    found.set(group, { group: shortMessage(group), message: shortMessage(text), remedy: hint });
   }
   return [...found.values()].slice(0, mostGroups);
 }

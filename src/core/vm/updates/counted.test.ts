@@ -42,3 +42,18 @@ test('a rollback counts for the revision that it leaves, from the pass that begi
     { namespace: 'shop', workload: 'WorkloadGroup/web', revision: 'new', count: 2 },
   ]);
 });
+
+test('an update that continues after a revert counts for both revisions', () => {
+  const tags = { ...machine('new').tags, [tagKeys.updating]: '2026-01-01T00:00:00Z' };
+  const downloading = machine('new', { tags, report: { isIdle: false, serving: 'old' } });
+  const rows = updatingMachines([downloading], [], { targetOf: () => 'old' });
+  assert.deepEqual(
+    rows.map(({ revision }) => revision),
+    ['old', 'new'],
+  );
+});
+
+test('a machine whose group has no valid name is not counted, because the Mesh has a limited size', () => {
+  const tags = { ...machine('old').tags, [tagKeys.group]: `shop/${'a'.repeat(254)}` };
+  assert.deepEqual(unregisteredMachines([machine('old', { tags })], { targetOf: () => 'new' }), []);
+});

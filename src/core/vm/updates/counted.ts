@@ -9,8 +9,10 @@ import {
   isChanging,
   type Machine,
   namespaceOf,
+  revisionOf,
   servedRevision,
   tagKeys,
+  targetFor,
   updateOf,
 } from './machine.ts';
 
@@ -24,6 +26,7 @@ export function unregisteredMachines(machines: readonly Machine[], rules: Rules)
 
 /**
  * The machines whose update can still fail, by the revision that they leave. Their entries may already show the new one.
+ * After a revert, they also count by the revision that they still get.
  * Updates that are about to begin count too, because the next pass could come after the new proxy has connected.
  */
 export function updatingMachines(
@@ -33,7 +36,11 @@ export function updatingMachines(
 ): readonly Machines[] {
   const beginning = new Set(changes.flatMap(({ kind, machine }) => (kind === 'begin' ? [machine.id] : [])));
   const updating = machines.filter((each) => isChanging(each) || beginning.has(each.id));
-  return countMachines(updating, (each) => countedRevision(each) ?? '', rules);
+  const reverted = machines.filter((each) => isChanging(each) && revisionOf(each) !== targetFor(each, rules.targetOf));
+  return [
+    ...countMachines(updating, (each) => countedRevision(each) ?? '', rules),
+    ...countMachines(reverted, revisionOf, rules),
+  ];
 }
 
 /** Those that have to move come first. Machines without a revision are left out. */

@@ -4,7 +4,7 @@ import type { Fleet } from '../../rollout/fleet/index.ts';
 import { isLowerVersion, isOlder } from '../../rollout/plan/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { objectAt, parseObject, textAt, withoutUndefined } from '../../std/json.ts';
-import { isNamespaceName } from '../../std/object-name.ts';
+import { isNamespaceName, isObjectName } from '../../std/object-name.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import type { HostReport } from '../host/index.ts';
 
@@ -132,7 +132,7 @@ export function presentRevision(machine: Reporting): string {
 /** Undefined if the tag of the group is invalid. */
 export function namespaceOf(machine: CloudMachine): string | undefined {
   const [namespace = '', name = '', rest] = groupOf(machine).split('/');
-  return isNamespaceName(namespace) && name !== '' && rest === undefined ? namespace : undefined;
+  return isNamespaceName(namespace) && isObjectName(name) && rest === undefined ? namespace : undefined;
 }
 
 /** The revision of the machine's namespace. Undefined if it has none, or if the tag of the group is invalid. */
