@@ -275,7 +275,7 @@ test('the node restarts during a move: the pod starts again, and another call gi
   const { status, text } = await rebooted.move('--to', newer).result();
   // If the first call has restarted the proxy once more, the bridge serves until the kubelet's back-off is over.
   if (status === 0) rebooted.expectRevision(newer);
-  else assert.match(text, /uses 1-26-0 through a second proxy, .* the kubelet would delay/);
+  else assert.match(text, /uses 1-26-0 through a second proxy, .* the kubelet (may|would) delay/);
   forgetClient(namespace);
   await startLoads(namespace, [workloadOf(rebooted)]);
   await rebooted.expectNoLoss();

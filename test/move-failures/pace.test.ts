@@ -80,7 +80,7 @@ describe('the pace of a move', { concurrency: true }, () => {
       assert.equal(status, 0, text);
     }
     const { text } = await move('often', '--to', newer).result();
-    assert.match(text, /the kubelet would delay .*; another move can continue in \d+ minutes/);
+    assert.match(text, /the kubelet may delay .*; another move can continue in \d+ minutes/);
     await move('often', '--back').result();
     const log = kubectl(['-n', namespace, 'logs', 'deployment/often', '-c', 'fairway-proxy-4']);
     assert.match(log, /Starting SDS grpc server/);
