@@ -35,8 +35,8 @@ export interface HostClock {
 }
 
 export interface HostFiles {
-  /** Undefined if the file does not exist. */
-  readonly read: (path: string) => string | undefined;
+  /** Undefined if the file does not exist. `maxBytes` is for untrusted paths: devices, pipes and larger files then count as missing. */
+  readonly read: (path: string, maxBytes?: number) => string | undefined;
   readonly exists: (path: string) => boolean;
   /** A text that changes when the file is changed or replaced. Follows links. Undefined if the file does not exist. */
   readonly stamp: (path: string) => string | undefined;

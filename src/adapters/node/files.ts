@@ -1,13 +1,25 @@
 // Reads and writes small files synchronously. A file is written under a temporary name and renamed, so that no reader sees part of it.
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import { gunzip } from 'node:zlib';
 import type { HostFiles, WriteOptions } from '../../ports/host.ts';
 
 export const nodeFiles: HostFiles = {
-  read: (path) => {
+  read: (path, maxBytes) => {
     try {
-      return readFileSync(path, 'utf8');
+      return maxBytes === undefined ? readFileSync(path, 'utf8') : readRegularFile(path, maxBytes);
     } catch {
       return undefined;
     }
@@ -37,6 +49,19 @@ export const nodeFiles: HostFiles = {
   },
   remove: removeIfPossible,
 };
+
+/** Does not open devices, because that can have effects. Files in /proc have the size 0, and can block or have no end, so they count as empty. */
+function readRegularFile(path: string, maxBytes: number): string | undefined {
+  const stats = statSync(path);
+  if (!stats.isFile() || stats.size > maxBytes) return undefined;
+  const bytes = Buffer.alloc(stats.size);
+  const descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    return bytes.toString('utf8', 0, readSync(descriptor, bytes));
+  } finally {
+    closeSync(descriptor);
+  }
+}
 
 /** Keeps the file if its folder has become read-only. */
 function removeIfPossible(path: string): void {

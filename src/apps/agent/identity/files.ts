@@ -23,6 +23,8 @@ export interface FileWatchOptions extends Context {
 }
 
 const pollEveryMs = 1000;
+/** A DestinationRule of any team can name a path, such as that of a device. A Secret has at most 1 MiB. */
+const maxBytes = 4 * 2 ** 20;
 
 interface WatchedFiles {
   readonly paths: readonly string[];
@@ -96,18 +98,22 @@ function stampOf({ files }: Host, paths: readonly string[]): string {
 }
 
 function readPair({ files, keys }: Host, { chain: chainFile, key: keyFile }: KeyPairFiles): Secret | string {
-  const chain = files.read(chainFile);
-  const key = files.read(keyFile);
-  if (chain === undefined || key === undefined) return `missing: ${chain === undefined ? chainFile : keyFile}`;
+  const chain = files.read(chainFile, maxBytes);
+  const key = files.read(keyFile, maxBytes);
+  if (chain === undefined || key === undefined) return missing(files, chain === undefined ? chainFile : keyFile);
   return keys.pairProblem(chain, key) ?? { kind: 'pair', chain, key };
 }
 
 /** Leaves out certificates that cannot be read, because Envoy would reject the whole file for one of them. */
 function readRoots({ files, keys }: Host, path: string): Secret | string {
-  const text = files.read(path);
-  if (text === undefined) return `missing: ${path}`;
+  const text = files.read(path, maxBytes);
+  if (text === undefined) return missing(files, path);
   const certificates = readableCertificates(text, keys);
   return certificates.length === 0
     ? 'the file has no readable certificate'
     : { kind: 'roots', pem: pemFile(certificates), crlFile: undefined };
+}
+
+function missing(files: Host['files'], path: string): string {
+  return files.exists(path) ? `not a readable file of at most ${maxBytes / 2 ** 20} MiB: ${path}` : `missing: ${path}`;
 }

@@ -1,4 +1,4 @@
-// Ends a draining agent that hangs. Only the agent applies the drain deadline, so its Envoy would never close its ports.
+// Ends an agent that hangs. Its machine would have no DNS and no control plane. During a drain, its Envoy would never close its ports.
 import type { Host } from '../../../ports/host.ts';
 import { hangCheck, hangCheckMs } from '../hang-check.ts';
 import { pause } from '../pause.ts';

@@ -164,6 +164,16 @@ for (const [what, problem, signals] of [
     assert.equal(killed.length, signals);
   });
 
+test('an agent that serves is killed if it hangs for a minute', async () => {
+  const { proxies, killed, agent, advance } = machine();
+  proxies.start('a');
+  await advance(120_000);
+  assert.equal(killed.length, 0);
+  agent.problem = 'no response within 5000 ms';
+  await advance(120_000);
+  assert.equal(killed.length, 1);
+});
+
 for (const [what, rejected, inputs] of [
   ['a new proxy with a defect does not replace the old one', 'b', ['ready a', 'exited b']],
   ['the old proxy is not compared with the new one', 'a', ['ready a', 'ready b']],

@@ -170,8 +170,8 @@ export class Proxies {
   }
 
   #watch(proxy: Watched): void {
+    if (!this.#watched.has(proxy.pid)) void killIfHung(this.#host, proxy);
     this.#watched.set(proxy.pid, proxy);
-    if (proxy.isDraining === true) void killIfHung(this.#host, proxy);
   }
 
   #serving(revision: string): Watched | undefined {
