@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import type { Cluster } from '../../ports/cluster.ts';
-import { newPod } from './new-pod.ts';
+import { newPod, sourceOf } from './new-pod.ts';
 
 const withLabels = (labels: object) => ({
   status: 200,
@@ -44,4 +44,16 @@ for (const [name, label] of [
       revision: undefined,
     });
     assert.equal(created?.metadata.labels?.['istio.io/rev'], label);
+  });
+
+for (const [labels, cause] of [
+  [{ 'istio.io/rev': 'old' }, 'namespace-label'],
+  [{}, undefined],
+] as const)
+  test(`the cause of a labelled pod's revision in a namespace with ${JSON.stringify(labels)}`, async () => {
+    const send: Cluster['send'] = () => Promise.resolve({ status: 200, body: { metadata: { labels } } });
+    const { metadata, ...rest } = injectedPod('old');
+    const pod = { ...rest, metadata: { ...metadata, labels: { 'istio.io/rev': 'old' } } };
+    const asked = { namespace: 'shop', label: 'old', revision: 'new' };
+    assert.equal((await sourceOf({ send, follow: () => assert.fail() }, pod, asked)).cause, cause);
   });

@@ -156,8 +156,10 @@ export async function sourceOf(
       because: 'Krispr gives them that label',
       hint: "edit rollouts.yml. If it is right, see the workload's Events and run `fairway doctor`",
     };
-  if (label !== undefined && label === injectedRevision(metadata)) return workloadSource(label);
   const labels = await readNamespaceLabels(cluster, namespace);
+  // If both labels name the same revision, the namespace's label decides.
+  const isOwn = label !== undefined && label === injectedRevision(metadata);
+  if (isOwn && requestedByNamespace(labels ?? {}) !== label) return workloadSource(label);
   if (labels !== undefined && overridingLabel(labels) === undefined) return workloadSource(label);
   return {
     cause: 'namespace-label',
