@@ -57,3 +57,12 @@ test('a machine whose group has no valid name is not counted, because the Mesh h
   const tags = { ...machine('old').tags, [tagKeys.group]: `shop/${'a'.repeat(254)}` };
   assert.deepEqual(unregisteredMachines([machine('old', { tags })], { targetOf: () => 'new' }), []);
 });
+
+test('a rollback whose mxagent does not answer counts with an unknown revision', () => {
+  const tags = { ...machine('old').tags, [tagKeys.updating]: '2026-01-01T00:00:00Z rollback' };
+  const rows = updatingMachines([machine('old', { tags })], [], { targetOf: () => 'old' });
+  assert.deepEqual(
+    rows.map(({ revision }) => revision),
+    [undefined],
+  );
+});

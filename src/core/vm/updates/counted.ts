@@ -37,10 +37,7 @@ export function updatingMachines(
   const beginning = new Set(changes.flatMap(({ kind, machine }) => (kind === 'begin' ? [machine.id] : [])));
   const updating = machines.filter((each) => isChanging(each) || beginning.has(each.id));
   const reverted = machines.filter((each) => isChanging(each) && revisionOf(each) !== targetFor(each, rules.targetOf));
-  return [
-    ...countMachines(updating, (each) => countedRevision(each) ?? '', rules),
-    ...countMachines(reverted, revisionOf, rules),
-  ];
+  return [...countMachines(updating, countedRevision, rules), ...countMachines(reverted, revisionOf, rules)];
 }
 
 /** Those that have to move come first. Machines without a revision are left out. */
