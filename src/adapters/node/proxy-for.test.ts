@@ -29,7 +29,7 @@ test('an address without a scheme gets one for Node', () => {
   assert.deepEqual(nodeProxyEnv({ https_proxy: 'proxy:3128', A: 'b' }), { https_proxy: 'http://proxy:3128/', A: 'b' });
 });
 
-for (const address of ['http://u:secret/pw#@proxy:3128', 'http://u:secret%zz@proxy'])
+for (const address of ['http://u:secret/pw#@proxy:3128', 'http://u:secret%zz@proxy', 'http://u:1#secret@proxy'])
   test(`the error for ${address} does not show the password`, () => {
     assert.throws(() => nodeProxyEnv({ HTTPS_PROXY: address }), {
       message: 'HTTPS_PROXY is not the address of a proxy',

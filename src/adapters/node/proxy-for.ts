@@ -19,7 +19,7 @@ export function proxyFor({ protocol, hostname, port }: URL, env: Environment): s
 const withScheme = (address: string): string => (address.includes('://') ? address : `http://${address}`);
 
 /**
- * The value for Node's option `proxyEnv`. Node rejects an address without a scheme, and its error shows the password.
+ * The value for Node's option `proxyEnv`. Node rejects an address without a scheme, and its error shows the password. It has no SOCKS.
  * @throws UsageError if the address of a proxy is invalid
  */
 export function nodeProxyEnv(env: Environment): Environment {
@@ -27,19 +27,20 @@ export function nodeProxyEnv(env: Environment): Environment {
   for (const name of ['HTTPS_PROXY', 'https_proxy', 'HTTP_PROXY', 'http_proxy']) {
     if (!env[name]) continue;
     const url = URL.parse(withScheme(env[name]));
-    if (url === null || !canDecode(`${url.username}:${url.password}`))
+    if (url === null || !isProxyAddress(url))
       throw new UsageError(`${name} is not the address of a proxy`, {
         hint: 'write http://USER:PASSWORD@HOST:PORT, and percent-encode special characters in the password',
       });
-    checked[name] = url.href;
+    checked[name] = /^https?:$/.test(url.protocol) ? url.href : undefined;
   }
   return checked;
 }
 
-function canDecode(text: string): boolean {
+/** A password with `#`, `?` or `/` can give a valid URL, whose host is the user's name. */
+function isProxyAddress({ username, password, pathname, search, hash }: URL): boolean {
   try {
-    decodeURIComponent(text);
-    return true;
+    decodeURIComponent(`${username}:${password}`);
+    return !`${pathname}${search}${hash}`.includes('@');
   } catch {
     return false;
   }
