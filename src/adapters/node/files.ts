@@ -3,6 +3,7 @@ import {
   closeSync,
   constants,
   existsSync,
+  fstatSync,
   mkdirSync,
   openSync,
   readFileSync,
@@ -52,11 +53,12 @@ export const nodeFiles: HostFiles = {
 
 /** Does not open devices, because that can have effects. Files in /proc have the size 0, and can block or have no end, so they count as empty. */
 function readRegularFile(path: string, maxBytes: number): string | undefined {
-  const stats = statSync(path);
-  if (!stats.isFile() || stats.size > maxBytes) return undefined;
-  const bytes = Buffer.alloc(stats.size);
+  if (!statSync(path).isFile()) return undefined;
   const descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
+    const { size } = fstatSync(descriptor);
+    if (size > maxBytes) return undefined;
+    const bytes = Buffer.alloc(size);
     return bytes.toString('utf8', 0, readSync(descriptor, bytes));
   } finally {
     closeSync(descriptor);

@@ -80,3 +80,8 @@ test('files are not read after the stop', async () => {
   await host.advance(5000);
   assert.equal(changes(), 0);
 });
+
+test('files with equal roots share one result', () => {
+  const { secrets } = watching({ '/a.pem': first['/c.pem'], '//a.pem': first['/c.pem'] });
+  assert.equal(secrets.roots('/a.pem') ?? assert.fail(), secrets.roots('//a.pem'));
+});

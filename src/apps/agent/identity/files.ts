@@ -31,8 +31,7 @@ interface WatchedFiles {
   readonly read: () => Secret | string;
   /** Identifies the version of the files. Undefined: they are read again at the next poll. */
   stamp: string | undefined;
-  /** The result of the last reading as JSON. */
-  lastResult: string;
+  lastResult: Secret | string;
   /** The last valid content. */
   secret: Secret | undefined;
 }
@@ -40,6 +39,7 @@ interface WatchedFiles {
 export function watchFiles(options: FileWatchOptions): FileSecrets {
   const { host } = options;
   const watched = new Map<string, WatchedFiles>();
+  const readRoots = rootsReader(host);
   let stop: (() => void) | undefined;
   const secretOf = (paths: readonly string[], read: WatchedFiles['read']): Secret | undefined => {
     const key = paths.join('~');
@@ -54,7 +54,7 @@ export function watchFiles(options: FileWatchOptions): FileSecrets {
   };
   return {
     pair: (files) => secretOf([files.chain, files.key], () => readPair(host, files)),
-    roots: (path) => secretOf([path], () => readRoots(host, path)),
+    roots: (path) => secretOf([path], () => readRoots(path)),
     stop: () => stop?.(),
   };
 }
@@ -80,9 +80,8 @@ function poll(options: FileWatchOptions, watched: ReadonlyMap<string, WatchedFil
 function load({ host, log, changed }: FileWatchOptions, files: WatchedFiles): void {
   const stamp = stampOf(host, files.paths);
   const result = files.read();
-  const text = JSON.stringify(result);
-  const isNew = text !== files.lastResult;
-  files.lastResult = text;
+  const isNew = result !== files.lastResult && JSON.stringify(result) !== JSON.stringify(files.lastResult);
+  files.lastResult = result;
   files.stamp = isNew ? undefined : stamp;
   if (!isNew) return;
   if (typeof result === 'string')
@@ -104,10 +103,23 @@ function readPair({ files, keys }: Host, { chain: chainFile, key: keyFile }: Key
   return keys.pairProblem(chain, key) ?? { kind: 'pair', chain, key };
 }
 
+const mostKnownTexts = 16;
+
+/** Parses equal texts once. The roots of a machine take 30 ms, and a tenant can spell their path in thousands of ways. */
+function rootsReader({ files, keys }: Host): (path: string) => Secret | string {
+  const known = new Map<string, Secret | string>();
+  return (path) => {
+    const text = files.read(path, maxBytes);
+    if (text === undefined) return missing(files, path);
+    const roots = known.get(text) ?? parseRoots(text, keys);
+    if (known.size >= mostKnownTexts) known.clear();
+    known.set(text, roots);
+    return roots;
+  };
+}
+
 /** Leaves out certificates that cannot be read, because Envoy would reject the whole file for one of them. */
-function readRoots({ files, keys }: Host, path: string): Secret | string {
-  const text = files.read(path, maxBytes);
-  if (text === undefined) return missing(files, path);
+function parseRoots(text: string, keys: Host['keys']): Secret | string {
   const certificates = readableCertificates(text, keys);
   return certificates.length === 0
     ? 'the file has no readable certificate'

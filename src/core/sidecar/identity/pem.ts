@@ -2,7 +2,8 @@
 import { base64 } from '../../std/base64.ts';
 import { compareCodePoints } from '../../std/order.ts';
 
-const certificate = /-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g;
+/** It stops at the next five dashes. Otherwise a text with many first lines and no last one would take quadratic time. */
+const certificate = /-----BEGIN CERTIFICATE-----[^-]*(?:-(?!----)[^-]*)*-----END CERTIFICATE-----/g;
 
 /** The certificates in a text, without the text around them. */
 export function pemCertificates(text: string): readonly string[] {
