@@ -31,16 +31,16 @@ export function nodeProxyEnv(env: Environment): Environment {
       throw new UsageError(`${name} is not the address of a proxy`, {
         hint: 'write http://USER:PASSWORD@HOST:PORT, and percent-encode special characters in the password',
       });
-    checked[name] = /^https?:$/.test(url.protocol) ? url.href : undefined;
+    checked[name] = url.protocol.startsWith('socks') ? undefined : url.href;
   }
   return checked;
 }
 
 /** A password with `#`, `?` or `/` can give a valid URL, whose host is the user's name. */
-function isProxyAddress({ username, password, pathname, search, hash }: URL): boolean {
+function isProxyAddress({ protocol, username, password, pathname, search, hash }: URL): boolean {
   try {
     decodeURIComponent(`${username}:${password}`);
-    return !`${pathname}${search}${hash}`.includes('@');
+    return /^(?:https?|socks\w*):$/.test(protocol) && !`${pathname}${search}${hash}`.includes('@');
   } catch {
     return false;
   }

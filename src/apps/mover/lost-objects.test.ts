@@ -91,8 +91,11 @@ test('many selectors that gain a pod give few warnings, and hide no selector tha
 test("another team's objects do not hide those of the pod's namespace, and are counted", () => {
   const selector = { matchLabels: { 'istio.io/rev': 'old' } };
   const of = (namespace: string) => ({ kind: 'DestinationRule', name: 'a', namespace, path: [], selector });
-  const all = [...Array(30).fill(of('other')), of('shop')];
+  const all = [...Array(30).fill(of('other')), of('shop'), of('istio-system')];
   const found = lostObjects(injectedPod('old'), { revision: 'new', image: '' }, { namespace: 'shop', selecting: all });
-  assert.deepEqual([found.length, found[0]?.path], [20, 'shop/DestinationRule/a']);
-  assert.match(found.at(-1)?.message ?? '', /\(and 11 more warnings of this kind\)$/);
+  assert.deepEqual(
+    [found.length, found[0]?.path, found[1]?.path],
+    [20, 'istio-system/DestinationRule/a', 'shop/DestinationRule/a'],
+  );
+  assert.match(found.at(-1)?.message ?? '', /\(and 12 more warnings of this kind\)$/);
 });

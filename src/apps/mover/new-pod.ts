@@ -159,8 +159,8 @@ export async function sourceOf(
   const labels = await readNamespaceLabels(cluster, namespace);
   // If both labels name the same revision, the namespace's label decides.
   const isOwn = label !== undefined && label === injectedRevision(metadata);
-  if (isOwn && requestedByNamespace(labels ?? {}) !== label) return workloadSource(label);
-  if (labels !== undefined && overridingLabel(labels) === undefined) return workloadSource(label);
+  const isUnlabelled = labels !== undefined && overridingLabel(labels) === undefined;
+  if (isUnlabelled || (isOwn && requestedByNamespace(labels ?? {}) !== label)) return workloadSource(label);
   return {
     cause: 'namespace-label',
     because: 'the label of the namespace says so',

@@ -19,7 +19,7 @@ const allocated: Query = ['/listeners', /^.{1,256}?::((?:240\.240\.[\d.]{3,7}|\[
 const controlPlane: Query = ['/server_info', /"discoveryAddress": "(.{1,256}?)"/g];
 
 /**
- * The pod's DNS keeps the old addresses, so each ServiceEntry stops an upgrade. Only hosts that the pod has called stop a rescue.
+ * The pod's DNS keeps the old addresses, so each ServiceEntry stops an upgrade. An address stops a rescue only if it leads to a host that the pod has called.
  * @param own the proxy that the injector added. `proxies.old` can be the bridge of an earlier move
  */
 export async function findAddressDefect(proxies: Proxies, own: ReadAdmin): Promise<string | undefined> {
@@ -58,7 +58,8 @@ const listenerOrCluster = /"(outbound\|[^"\n]{1,256}|(?<="name": ")[\da-f.:]{7,4
 async function findRoute(read: ReadAdmin, addresses: ReadonlySet<string>, counts: (cluster: string) => boolean) {
   const names = new Map([...addresses].map((address) => [address.replace(/^\[?(.*?)\]?:(\d+)$/, '$1_$2'), address]));
   const listeners = [...names.keys()];
-  let [address, found]: (string | undefined)[] = [];
+  let address: string | undefined;
+  let found: string | undefined;
   for (let i = 0; i < listeners.length && found === undefined; i += namesAtOnce) {
     const path = `/config_dump?resource=dynamic_listeners${onlyNames(listeners.slice(i, i + namesAtOnce))}`;
     await scan(read, [path, listenerOrCluster], (name) => {

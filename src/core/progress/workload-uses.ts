@@ -66,15 +66,20 @@ function workloadUse(workload: InventoryWorkload, situation: Situation) {
 function runningUse(workload: InventoryWorkload, situation: Situation): Reason | undefined {
   const { revision, isSkipped } = situation;
   const { running = {}, renewing = {} } = workload;
-  const pods = running[revision] ?? 0;
+  const pods = countOf(running, revision);
   if (pods > 0) return { how: pluralize(pods, 'running pod'), remedy: remedyFor(workload, situation) };
-  const moved = renewing[revision] ?? 0;
+  const moved = countOf(renewing, revision);
   if (moved === 0) return undefined;
   const redeploy = isSkipped ? byHand : `${byMutate}, because new pods still request this revision`;
   return {
     how: `${pluralize(moved, 'moved pod')} with certificates from it`,
     remedy: workload.revision === revision ? redeploy : replaceHint(workload),
   };
+}
+
+/** `constructor` is a valid name of a revision. */
+function countOf(counts: Readonly<Record<string, number>>, revision: string): number {
+  return Object.hasOwn(counts, revision) ? (counts[revision] ?? 0) : 0;
 }
 
 function templateUse(workload: InventoryWorkload, situation: Situation): Reason | undefined {

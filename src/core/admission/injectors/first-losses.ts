@@ -16,17 +16,20 @@ type Loss = LostSelection<Selecting, ChangedPods>;
 const mostOfCode = 20;
 
 /**
- * Each code has its own limit, so that warnings cannot hide the reason for a refusal. Objects of other teams come last.
+ * Each code has its own limit, so that warnings cannot hide the reason for a refusal.
  * The last problem of a code says how many are left out.
  */
 export function firstLosses(lost: readonly Loss[], versions: ProxyVersions, pods: string): readonly Problem[] {
-  const sorted = [...lost.filter((each) => !isForeign(each)), ...lost.filter(isForeign)];
+  const sorted = [0, 1, 2].flatMap((rank) => lost.filter((each) => rankOf(each) === rank));
   const problems = sorted.map((each) => lostProblem(each, versions, pods));
   return [...Map.groupBy(problems, ({ code }) => code).values()].flatMap(limit);
 }
 
-function isForeign({ selecting, pods }: Loss): boolean {
-  return selecting.kind !== discoveryKind && withoutForeign([selecting], pods.namespace ?? '').length === 0;
+/** The mesh's own configuration, then that of the pods' namespace, then that of other teams. */
+function rankOf({ selecting, pods }: Loss): number {
+  // No namespace has the empty name, so only objects of the root namespace remain.
+  if (selecting.kind === discoveryKind || withoutForeign([selecting], '').length > 0) return 0;
+  return selecting.namespace === pods.namespace ? 1 : 2;
 }
 
 function limit(problems: readonly Problem[]): readonly Problem[] {

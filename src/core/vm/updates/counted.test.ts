@@ -49,7 +49,7 @@ test('an update that continues after a revert counts for both revisions', () => 
   const rows = updatingMachines([downloading], [], { targetOf: () => 'old' });
   assert.deepEqual(
     rows.map(({ revision }) => revision),
-    ['old', 'new'],
+    ['new', 'old'],
   );
 });
 

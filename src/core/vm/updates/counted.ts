@@ -37,7 +37,7 @@ export function updatingMachines(
   const beginning = new Set(changes.flatMap(({ kind, machine }) => (kind === 'begin' ? [machine.id] : [])));
   const updating = machines.filter((each) => isChanging(each) || beginning.has(each.id));
   const reverted = machines.filter((each) => isChanging(each) && revisionOf(each) !== targetFor(each, rules.targetOf));
-  return [...countMachines(updating, countedRevision, rules), ...countMachines(reverted, revisionOf, rules)];
+  return [...countMachines(reverted, revisionOf, rules), ...countMachines(updating, countedRevision, rules)];
 }
 
 /** Those that have to move come first. Machines without a revision are left out. */
@@ -59,7 +59,7 @@ function countMachines(
   return sorted.sort((a, b) => rank(a) - rank(b));
 }
 
-/** If mxagent does not answer during an update, the previous revision counts. Undefined: unknown. */
+/** If mxagent does not answer during an update, the previous revision counts. Undefined: unknown, as in a rollback. */
 function countedRevision(machine: Machine): string | undefined {
   return updateOf(machine) === 'silent' ? machine.tags[tagKeys.previous] || undefined : servedRevision(machine);
 }
