@@ -60,7 +60,7 @@ async function findRoute(read: ReadAdmin, addresses: ReadonlySet<string>, counts
   const listeners = [...names.keys()];
   let address: string | undefined;
   let found: string | undefined;
-  for (let i = 0; i < listeners.length && found === undefined; i += namesAtOnce) {
+  for (let i = 0; i < listeners.length; i += namesAtOnce) {
     const path = `/config_dump?resource=dynamic_listeners${onlyNames(listeners.slice(i, i + namesAtOnce))}`;
     await scan(read, [path, listenerOrCluster], (name) => {
       address = names.get(name) ?? address;
@@ -68,6 +68,7 @@ async function findRoute(read: ReadAdmin, addresses: ReadonlySet<string>, counts
       if (host !== undefined && counts(name))
         found ??= `${address}, which leads to ${escapeControls(`${host}:${port}`)}`;
     });
+    if (found !== undefined) break;
   }
   return found;
 }
