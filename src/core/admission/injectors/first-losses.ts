@@ -4,6 +4,7 @@ import { pluralize } from '../../std/pluralize.ts';
 import {
   type ChangedPods,
   discoveryKind,
+  isConfiguration,
   type LostSelection,
   type ProxyVersions,
   type Selecting,
@@ -13,16 +14,21 @@ import { lostProblem } from './selecting-findings.ts';
 
 type Loss = LostSelection<Selecting, ChangedPods>;
 
-const mostOfCode = 20;
+const mostOfKind = 20;
 
-/**
- * Each code has its own limit, so that warnings cannot hide the reason for a refusal.
- * The last problem of a code says how many are left out.
- */
+/** The last problem of a kind says how many are left out. */
 export function firstLosses(lost: readonly Loss[], versions: ProxyVersions, pods: string): readonly Problem[] {
-  const sorted = [0, 1, 2].flatMap((rank) => lost.filter((each) => rankOf(each) === rank));
-  const problems = sorted.map((each) => lostProblem(each, versions, pods));
-  return [...Map.groupBy(problems, ({ code }) => code).values()].flatMap(limit);
+  return [...Map.groupBy(lost, kindOf).values()].flatMap((group) => {
+    const byRank = Map.groupBy(group, rankOf);
+    const first = [0, 1, 2].flatMap((rank) => byRank.get(rank)?.slice(0, mostOfKind) ?? []).slice(0, mostOfKind);
+    const problems = first.map((each) => lostProblem(each, versions, pods));
+    return withCount(problems, group.length - first.length);
+  });
+}
+
+/** Losses of one kind have the same code. Each kind has its own limit, so that warnings cannot hide the reason for a refusal. */
+function kindOf({ selecting, isGained }: Loss): string {
+  return `${isConfiguration(selecting)} ${isGained} ${selecting.limitsIstiod} ${selecting.isTooLarge}`;
 }
 
 /** The mesh's own configuration, then that of the pods' namespace, then that of other teams. */
@@ -32,9 +38,9 @@ function rankOf({ selecting, pods }: Loss): number {
   return selecting.namespace === pods.namespace ? 1 : 2;
 }
 
-function limit(problems: readonly Problem[]): readonly Problem[] {
-  const last = problems[mostOfCode - 1];
-  if (last === undefined || problems.length === mostOfCode) return problems;
-  const rest = pluralize(problems.length - mostOfCode, 'more warning');
-  return [...problems.slice(0, mostOfCode - 1), { ...last, message: `${last.message} (and ${rest} of this kind)` }];
+function withCount(problems: readonly Problem[], omitted: number): readonly Problem[] {
+  const last = problems.at(-1);
+  if (last === undefined || omitted === 0) return problems;
+  const message = `${last.message} (and ${pluralize(omitted, 'more warning')} of this kind)`;
+  return problems.with(-1, { ...last, message });
 }
