@@ -412,12 +412,14 @@ test('two replicas label all of 500 pods', async () => {
   for (const replica of pair) assert.ok((await replica.metric('fairway_admission_labels_total')) > 100);
 });
 
-test('reviews pass while clients send unfinished bodies, and the server needs little memory', async () => {
+test('reviews pass while clients send unfinished bodies, and the server needs little memory', async (t) => {
   const replica = await serveAlone();
   const idle = residentMegabytes(replica);
-  const attackers = await sendUnfinishedBodies(replica, 40);
+  const attackers = await sendUnfinishedBodies(replica, 100);
   const grown = residentMegabytes(replica) - idle;
-  assert.ok(grown < 180, `${grown} MB more for 280 MB of bodies`);
+  // Dropped bodies count until the next garbage collection, so the limit has room for them.
+  t.diagnostic(`${Math.round(grown)} MB more for 700 MB of bodies`);
+  assert.ok(grown < 350, `${grown} MB`);
   assert.deepEqual(await burst(50), new Map([['b-2/b-2', 50]]));
   for (const socket of attackers) socket.destroy();
 });
