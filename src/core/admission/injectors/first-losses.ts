@@ -42,5 +42,5 @@ function withCount(problems: readonly Problem[], omitted: number): readonly Prob
   const last = problems.at(-1);
   if (last === undefined || omitted === 0) return problems;
   const message = `${last.message} (and ${pluralize(omitted, 'more warning')} of this kind)`;
-  return problems.with(-1, { ...last, message });
+  return [...problems.slice(0, -1), { ...last, message }];
 }
