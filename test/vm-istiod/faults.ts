@@ -1,4 +1,4 @@
-// Faults that need a real istiod. The machine keeps its revision, unless a function gets another one.
+// Faults that need a real istiod. Only `reconnectInDrain` changes the machine's revision.
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -51,7 +51,7 @@ export const nodeFiles: HostFiles = {
   remove: removeIfPossible,
 };
 
-/** Does not open devices, because that can have effects. Files in /proc have the size 0, and can block or have no end, so they count as empty. */
+/** Does not open devices, because that can have side effects. Reads only the reported size, which is 0 for endless files in /proc. */
 function readRegularFile(path: string, maxBytes: number): string | undefined {
   if (!statSync(path).isFile()) return undefined;
   const descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);

@@ -19,7 +19,8 @@ export function proxyFor({ protocol, hostname, port }: URL, env: Environment): s
 const withScheme = (address: string): string => (address.includes('://') ? address : `http://${address}`);
 
 /**
- * The value for Node's option `proxyEnv`. Node rejects an address without a scheme, and its error shows the password. It has no SOCKS.
+ * The value for Node's option `proxyEnv`. Adds a missing scheme, and drops SOCKS proxies, which Node does not support.
+ * It checks the addresses first, because Node's own error shows the password.
  * @throws UsageError if the address of a proxy is invalid
  */
 export function nodeProxyEnv(env: Environment): Environment {

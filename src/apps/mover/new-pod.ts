@@ -158,9 +158,10 @@ export async function sourceOf(
     };
   const labels = await readNamespaceLabels(cluster, namespace);
   // If both labels name the same revision, the namespace's label decides.
-  const isOwn = label !== undefined && label === injectedRevision(metadata);
-  const isUnlabelled = labels !== undefined && overridingLabel(labels) === undefined;
-  if (isUnlabelled || (isOwn && requestedByNamespace(labels ?? {}) !== label)) return workloadSource(label);
+  const followsOwnLabel = label !== undefined && label === injectedRevision(metadata);
+  const isNamespaceUnlabelled = labels !== undefined && overridingLabel(labels) === undefined;
+  if (isNamespaceUnlabelled || (followsOwnLabel && requestedByNamespace(labels ?? {}) !== label))
+    return workloadSource(label);
   return {
     cause: 'namespace-label',
     because: 'the label of the namespace says so',

@@ -54,7 +54,7 @@ async function findEntry({ fresh }: Proxies, addresses: ReadonlySet<string>): Pr
 
 const listenerOrCluster = /"(outbound\|[^"\n]{1,256}|(?<="name": ")[\da-f.:]{7,45}_\d{1,5})"/g;
 
-/** Describes the first address whose listener leads to a cluster that `counts`. With a VirtualService, that is not the ServiceEntry's own host. */
+/** Describes the first address whose listener leads to a cluster that `counts`. A VirtualService can route it to another host. */
 async function findRoute(read: ReadAdmin, addresses: ReadonlySet<string>, counts: (cluster: string) => boolean) {
   const names = new Map([...addresses].map((address) => [address.replace(/^\[?(.*?)\]?:(\d+)$/, '$1_$2'), address]));
   const listeners = [...names.keys()];

@@ -23,7 +23,7 @@ export interface FileWatchOptions extends Context {
 }
 
 const pollEveryMs = 1000;
-/** A DestinationRule of any team can name a path, such as that of a device. A Secret has at most 1 MiB. */
+/** Paths are untrusted, because any team's DestinationRule can name one. The limit is four times that of a Secret. */
 const maxBytes = 4 * 2 ** 20;
 
 interface WatchedFiles {
@@ -105,7 +105,7 @@ function readPair({ files, keys }: Host, { chain: chainFile, key: keyFile }: Key
 
 const mostKnownTexts = 16;
 
-/** Parses equal texts once. The roots of a machine take 30 ms, and a tenant can spell their path in thousands of ways. */
+/** Parses equal texts once. Parsing the system's CA bundle takes 30 ms, and a tenant can spell their path in thousands of ways. */
 function rootsReader({ files, keys }: Host): (path: string) => Secret | string {
   const known = new Map<string, Secret | string>();
   return (path) => {

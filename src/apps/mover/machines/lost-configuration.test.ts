@@ -79,7 +79,7 @@ for (const [target, expected] of [
     assert.deepEqual([begun, problems.map(({ code }) => code)], [expected, ['revision-differs']]);
   });
 
-test('two machines share one list of at most ten lost objects', async () => {
+test('two machines share one list of at most 20 lost objects', async () => {
   const objects = Array.from({ length: 50 }, (_, i) => ({
     apiVersion: 'networking.istio.io/v1',
     kind: 'DestinationRule',

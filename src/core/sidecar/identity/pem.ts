@@ -2,7 +2,7 @@
 import { base64 } from '../../std/base64.ts';
 import { compareCodePoints } from '../../std/order.ts';
 
-/** It stops at the next five dashes. Otherwise a text with many first lines and no last one would take quadratic time. */
+/** The search for END stops at the next five dashes. Otherwise a text with many BEGIN lines and no END would take quadratic time. */
 const certificate = /-----BEGIN CERTIFICATE-----[^-]*(?:-(?!----)[^-]*)*-----END CERTIFICATE-----/g;
 
 /** The certificates in a text, without the text around them. */

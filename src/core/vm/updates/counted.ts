@@ -59,7 +59,7 @@ function countMachines(
   return sorted.sort((a, b) => rank(a) - rank(b));
 }
 
-/** If mxagent does not answer during an update, the previous revision counts. Undefined: unknown, as in a rollback. */
+/** If mxagent does not answer during an update, the previous revision counts. Undefined: unknown, because a rollback does not record it. */
 function countedRevision(machine: Machine): string | undefined {
   return updateOf(machine) === 'silent' ? machine.tags[tagKeys.previous] || undefined : servedRevision(machine);
 }
