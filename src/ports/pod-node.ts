@@ -10,7 +10,7 @@ export interface PodNode {
   readonly notes: readonly string[];
   /** Creates the runtime of a pod without starting anything. */
   open(pod: PodOnNode): PodRuntime;
-  /** Kills all remaining containers. */
+  /** Kills all remaining containers. Can be called again, also before the first call has ended. */
   close(): Promise<void>;
 }
 

@@ -1,6 +1,9 @@
 // Starts and stops the rig's containerd without a kubelet, because a kubelet removes sandboxes that it did not create.
 import { execFileSync } from 'node:child_process';
-import { resolve } from 'node:path';
+import { once } from 'node:events';
+import { connect, createServer, type Socket } from 'node:net';
+import { join, resolve } from 'node:path';
+import { layout } from '../rig/layout.ts';
 
 const rig = resolve(import.meta.dirname, '../rig/main.ts');
 
@@ -15,4 +18,21 @@ export function containerdDown(): void {
 /** Runs ctr, containerd's client, in the namespace `k8s.io`. */
 export function ctr(...args: readonly string[]): string {
   return execFileSync(process.execPath, [rig, 'ctr', ...args], { encoding: 'utf8' });
+}
+
+/** Listens on a second socket that leads to containerd. After `cut`, its clients see a runtime that has crashed. */
+export async function startRelay(): Promise<{ readonly path: string; cut(): void }> {
+  const path = join(layout.run, 'relay.sock');
+  const sockets: Socket[] = [];
+  const server = createServer((client) => {
+    const upstream = connect(layout.containerdSocket);
+    sockets.push(client, upstream);
+    client.pipe(upstream).pipe(client);
+  });
+  await once(server.listen(path), 'listening');
+  const cut = () => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  };
+  return { path, cut };
 }

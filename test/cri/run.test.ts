@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { echoMs } from '../../src/cli/shared/stop-signal.ts';
 import { type RunningPods, runPods } from '../process/run.ts';
 import { layout } from '../rig/layout.ts';
-import { containerdDown, containerdUp, ctr } from './containerd.ts';
+import { containerdDown, containerdUp, ctr, startRelay } from './containerd.ts';
 
 before(containerdUp);
 after(containerdDown);
@@ -90,12 +90,23 @@ test('network probes, logs and exec work; the first Ctrl-C deletes the pod with 
 test('the second Ctrl-C kills the pod', async () => {
   const run = runPods(podOf('deaf', 'echo up; sleep 600'), flags);
   await run.saw(/\| up/);
-  run.child.kill('SIGINT');
-  await run.saw('deleting the pods');
-  await sleep(echoMs + 100);
-  run.child.kill('SIGINT');
-  assert.equal(await run.ended, 1);
+  await interruptTwice(run);
+  assert.equal(await run.ended, 1, run.stderr());
   assertNoContainers();
+  run.remove();
+});
+
+test('a run that has lost its runtime ends at the second Ctrl-C, and says how to remove its pods', async () => {
+  const relay = await startRelay();
+  const livenessProbe = { exec: { command: ['true'] }, periodSeconds: 1 };
+  const pod = podOf('cut-off', serverScript, { main: { livenessProbe } });
+  const run = runPods(pod, ['--runtime', 'cri', '--endpoint', `unix://${relay.path}`]);
+  await run.saw(/\| up/);
+  relay.cut();
+  await interruptTwice(run);
+  assert.equal(await run.ended, 69, run.stderr());
+  assert.match(run.stderr(), /cannot remove the pods from the container runtime[^]*--clean/);
+  assert.match(run.fairway('run', ...flags, '--clean').stderr, /Removed 1 sandbox/);
   run.remove();
 });
 
@@ -203,6 +214,13 @@ function podOf(
 ): object {
   const container = { name: 'main', image, imagePullPolicy: 'Never', command: ['sh', '-c', script], ...main };
   return { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec: { ...spec, containers: [container] } };
+}
+
+async function interruptTwice(run: RunningPods): Promise<void> {
+  run.child.kill('SIGINT');
+  await run.saw('deleting the pods');
+  await sleep(echoMs + 100);
+  run.child.kill('SIGINT');
 }
 
 async function untilReady(run: RunningPods): Promise<void> {

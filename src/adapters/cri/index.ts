@@ -39,6 +39,17 @@ export async function criNode(options: CriNodeOptions): Promise<PodNode> {
   const folders = createRunFolders(options.folders);
   const open = new Set<CriPod>();
   const hostIP = machineAddress();
+  let closed: Promise<void> | undefined;
+  const closeAll = async () => {
+    await Promise.allSettled([...open].map((pod) => pod.close()));
+    relist.close();
+    await removeAllOf(client, run)
+      .catch((cause: unknown) => {
+        throw notRemoved(options.socket, cause);
+      })
+      .finally(() => client.close());
+    removeFolders(folders);
+  };
   return {
     hostIP,
     notes: [`Pods run in ${version}.`, ...notesOf(cleaned)],
@@ -57,13 +68,7 @@ export async function criNode(options: CriNodeOptions): Promise<PodNode> {
       open.add(created);
       return created;
     },
-    async close() {
-      await Promise.allSettled([...open].map((pod) => pod.close()));
-      relist.close();
-      await removeAllOf(client, run);
-      removeFolders(folders);
-      client.close();
-    },
+    close: () => (closed ??= closeAll()),
   };
 }
 
@@ -92,9 +97,17 @@ async function prepare(client: CriClient, { socket, folders }: Omit<CriNodeOptio
     return { cleaned: await removeLeftovers(client), version: `${runtimeName} ${runtimeVersion}` };
   } catch (cause) {
     client.close();
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new TransientError(`the container runtime at ${socket} is not ready: ${reason}`, { cause });
+    throw new TransientError(`the container runtime at ${socket} is not ready: ${messageOf(cause)}`, { cause });
   }
+}
+
+const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+function notRemoved(socket: string, cause: unknown): TransientError {
+  return new TransientError(`cannot remove the pods from the container runtime at ${socket}: ${messageOf(cause)}`, {
+    cause,
+    hint: 'when the runtime works again, run fairway pod run --runtime cri --clean',
+  });
 }
 
 const required: ReadonlySet<string> = new Set(['RuntimeReady', 'NetworkReady']);

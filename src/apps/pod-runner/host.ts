@@ -67,6 +67,11 @@ export class PodHost {
     for (const [key, pod] of this.#pods) if (!pod.isGone) this.delete(`pod/${key}`, undefined);
   }
 
+  /** Stops the engines of all pods, so that the process can exit. The node removes the containers that are left. */
+  stop(): void {
+    for (const pod of this.#pods.values()) pod.stop();
+  }
+
   pods(): readonly Pod[] {
     return [...this.#pods.values()].map(({ pod }) => pod);
   }

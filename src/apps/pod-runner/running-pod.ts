@@ -73,6 +73,12 @@ export class RunningPod {
     this.#applyEffects(effects);
   }
 
+  /** Ignores further results of the runtime, and sets no more timers. */
+  stop(): void {
+    this.#isOver = true;
+    clearTimeout(this.#timer);
+  }
+
   /** The engine requires times that do not decrease, but the machine's clock can be set back. */
   #now(): number {
     this.#nowMs = Math.max(this.#nowMs, this.#options.nowMs());

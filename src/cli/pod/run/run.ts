@@ -64,8 +64,9 @@ export async function runPods(files: readonly string[], flags: RunFlags, io: Io)
     if (signals.wasForced() || host.pods().some(({ status }) => status.phase === 'Failed')) io.exitCode = 1;
   } finally {
     signals.stop();
-    await node.close();
+    host.stop();
     await socket.close();
+    await node.close();
   }
 }
 
@@ -135,7 +136,7 @@ function listenToSignals(host: PodHost, node: PodNode, io: Io): Signals {
     } else if (!wasForced && io.nowMs() - firstMs >= echoMs) {
       wasForced = true;
       writeLine(io.stderr, `${name}: killing the pods`);
-      void node.close().then(force);
+      force(node.close());
     }
   };
   const names = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
