@@ -85,3 +85,20 @@ test('files with equal roots share one result', () => {
   const { secrets } = watching({ '/a.pem': first['/c.pem'], '//a.pem': first['/c.pem'] });
   assert.equal(secrets.roots('/a.pem') ?? assert.fail(), secrets.roots('//a.pem'));
 });
+
+test('many unused files are no longer polled, and a pair in use keeps its last valid content', async () => {
+  const fake = fakeHost({ files: first });
+  const polled = new Set<string>();
+  const stamp = (path: string) => (polled.add(path), fake.files.stamp(path));
+  const host = { ...fake, files: { ...fake.files, stamp } };
+  const log = logTo(host, { json: false, level: 'error' });
+  const secrets = watchFiles({ host, log, debounceMs: 100, changed: () => void secrets.pair(pairFiles) });
+  secrets.pair(pairFiles);
+  write(fake, { '/k.pem': '2' });
+  for (let i = 0; i < 1000; i++) secrets.roots(`/tenant/${i}.pem`);
+  await fake.advance(2000);
+  polled.clear();
+  await fake.advance(2000);
+  assert.deepEqual([...polled], ['/c.pem', '/k.pem']);
+  assert.deepEqual(secrets.pair(pairFiles), { kind: 'pair', chain: first['/c.pem'], key: '1' });
+});

@@ -19,10 +19,13 @@ export interface FileSecrets {
 export interface FileWatchOptions extends Context {
   /** Delay between a change and reading the file. */
   readonly debounceMs: number;
+  /** Must ask again for all secrets that are in use. */
   readonly changed: () => void;
 }
 
 const pollEveryMs = 1000;
+/** Up to this number, unused files are still watched. */
+const fewFiles = 100;
 /** Paths are untrusted, because any team's DestinationRule can name one. The limit is four times that of a Secret. */
 const maxBytes = 4 * 2 ** 20;
 
@@ -34,6 +37,8 @@ interface WatchedFiles {
   lastResult: Secret | string;
   /** The last valid content. */
   secret: Secret | undefined;
+  /** Whether it was requested since the last search for unused files. */
+  isUsed: boolean;
 }
 
 export function watchFiles(options: FileWatchOptions): FileSecrets {
@@ -45,10 +50,11 @@ export function watchFiles(options: FileWatchOptions): FileSecrets {
     const key = paths.join('~');
     let files = watched.get(key);
     if (files === undefined) {
-      files = { paths, read, stamp: undefined, lastResult: '', secret: undefined };
+      files = { paths, read, stamp: undefined, lastResult: '', secret: undefined, isUsed: true };
       load({ ...options, changed: () => undefined }, files); // the caller gets the result anyway
       watched.set(key, files);
     }
+    files.isUsed = true;
     stop ??= poll(options, watched);
     return files.secret;
   };
@@ -59,18 +65,30 @@ export function watchFiles(options: FileWatchOptions): FileSecrets {
   };
 }
 
-function poll(options: FileWatchOptions, watched: ReadonlyMap<string, WatchedFiles>): () => void {
+function poll(options: FileWatchOptions, watched: Map<string, WatchedFiles>): () => void {
   const { host, debounceMs } = options;
   let cancel: () => void;
+  let limit = fewFiles;
   const check = (): void => {
     const changed = [...watched.values()].filter((files) => files.stamp !== stampOf(host, files.paths));
     cancel = host.clock.after(changed.length === 0 ? pollEveryMs : debounceMs, () => {
       for (const files of changed) load(options, files);
+      if (watched.size > limit) {
+        forgetUnused(options, watched);
+        limit = fewFiles + 2 * watched.size;
+      }
       check();
     });
   };
   check();
   return () => cancel();
+}
+
+/** Otherwise a tenant could fill the memory of all agents, by naming other paths again and again. */
+function forgetUnused({ changed }: FileWatchOptions, watched: Map<string, WatchedFiles>): void {
+  for (const files of watched.values()) files.isUsed = false;
+  changed();
+  for (const [key, { isUsed }] of watched) if (!isUsed) watched.delete(key);
 }
 
 /**

@@ -6,10 +6,13 @@ import { portsOf } from './layout.ts';
 import { isRunning, type Running } from './running.ts';
 
 /** Returns when the agent has ended. */
-export async function killIfHung(host: Host, proxy: Running): Promise<void> {
+export async function killIfHung(host: Host, proxy: Running, beforeKill: () => void): Promise<void> {
   const check = hangCheck(host, { host: '127.0.0.1', port: portsOf(proxy.slot).status });
   for (let isHung = false; isRunning(host, proxy); await pause(host, hangCheckMs)) {
-    if (isHung) return host.processes.kill(proxy.pid, 'SIGKILL');
+    if (isHung) {
+      beforeKill();
+      return host.processes.kill(proxy.pid, 'SIGKILL');
+    }
     isHung = await check();
   }
 }

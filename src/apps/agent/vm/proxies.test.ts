@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import type { HostInput } from '../../../core/vm/host/index.ts';
 import { answer, fakeHost } from '../testing/fake-host.ts';
 import { portsOf } from './layout.ts';
 import { Proxies } from './proxies.ts';
@@ -22,19 +23,26 @@ function machine() {
     ...fake.processes.spawn(program),
     pid: running.push(1) - 1,
   });
+  const cleared: string[] = [];
   const host = {
     ...fake,
     processes: {
       ...fake.processes,
       spawn,
       kill: (pid: number) => void killed.push(pid),
+      killIn: (folder: string) => void cleared.push(folder),
       startTicks: (pid: number) => running[pid],
     },
   };
   const fed: string[] = [];
-  const feed = (input: object): void => void fed.push(Object.values(input).slice(0, 2).join(' '));
+  const reasons: string[] = [];
+  const feed = (input: HostInput): void => {
+    fed.push(Object.values(input).slice(0, 2).join(' '));
+    if (input.kind === 'exited') reasons.push(input.because);
+  };
   const proxies = new Proxies({ state: '/state', run: '/run' }, host, feed);
-  return { host, proxies, running, killed, closed, fed, agent, spawned: fake.spawned, advance: fake.advance };
+  const { spawned, advance } = fake;
+  return { host, proxies, running, killed, cleared, closed, fed, reasons, agent, spawned, advance };
 }
 
 for (const [what, revisions, inputs] of [
@@ -165,13 +173,30 @@ for (const [what, problem, signals] of [
   });
 
 test('an agent that serves is killed if it hangs for a minute', async () => {
-  const { proxies, killed, agent, advance } = machine();
+  const { proxies, running, killed, reasons, agent, advance } = machine();
   proxies.start('a');
   await advance(120_000);
   assert.equal(killed.length, 0);
   agent.problem = 'no response within 5000 ms';
   await advance(120_000);
   assert.equal(killed.length, 1);
+  running[0] = 2;
+  await proxies.poll();
+  assert.deepEqual(reasons, ['its agent did not answer for a minute']);
+});
+
+test('the Envoy of a killed agent goes on, however many later starts fail', async () => {
+  const { proxies, running, cleared, advance } = machine();
+  proxies.start('a');
+  await proxies.poll();
+  cleared.length = 0;
+  for (let start = 0; start < 20; start++) {
+    running.fill(2);
+    await advance(5000);
+    await proxies.poll();
+    proxies.start('a');
+  }
+  assert.deepEqual([cleared.includes('/run/7'), cleared.includes('/run/0')], [true, false]);
 });
 
 for (const [what, rejected, inputs] of [

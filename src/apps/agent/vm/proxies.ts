@@ -20,6 +20,7 @@ import {
   readReadiness,
   startProxy,
 } from './running.ts';
+import { SlotOrder } from './slot-order.ts';
 
 interface Watched extends Running {
   readonly sinceMs: number;
@@ -37,14 +38,16 @@ export class Proxies {
   readonly #host: Host;
   readonly #feed: (input: HostInput) => void;
   readonly #watched = new Map<number, Watched>();
-  #lastSlot: number;
+  /** The PIDs of agents that were killed because they hung. */
+  readonly #hung = new Set<number>();
+  readonly #order: SlotOrder;
 
   /** Finds the proxies that an earlier daemon has started. */
   constructor(folders: Folders, host: Host, feed: (input: HostInput) => void) {
     this.#folders = folders;
     this.#host = host;
     this.#feed = feed;
-    this.#lastSlot = findLast(host, folders)?.slot ?? -1;
+    this.#order = new SlotOrder(findLast(host, folders)?.slot ?? -1);
     for (const proxy of findRunning(host, folders)) this.#watch({ ...proxy, sinceMs: 0, isReported: true });
   }
 
@@ -74,11 +77,9 @@ export class Proxies {
       return this.#watch({ ...present, isReported: false });
     }
     if (this.#unusedSlots().length < 3) this.#endOldestDrain();
-    const proxy = startProxy(this.#host, this.#folders, {
-      revision,
-      slot: this.#nextSlot(),
-      isAlone: !this.hasReady(),
-    });
+    const slot = this.#order.take(this.#unusedSlots());
+    this.#host.processes.killIn(slotPath(this.#folders, slot));
+    const proxy = startProxy(this.#host, this.#folders, { revision, slot, isAlone: !this.hasReady() });
     if (proxy === undefined) this.#feed({ kind: 'exited', revision, because: 'it cannot be started' });
     else this.#watch({ ...proxy, sinceMs: this.#host.clock.nowMs(), isReported: false });
   }
@@ -116,9 +117,10 @@ export class Proxies {
       const mayWait = !isDraining && !(proxy.isReported && this.#watched.size > 1);
       if (mayWait && this.#host.clock.nowMs() - proxy.sinceMs < shortestRunMs) return;
       this.#watched.delete(proxy.pid);
+      const because = this.#hung.delete(proxy.pid) ? 'its agent did not answer for a minute' : 'its agent ended';
       if (isDraining && this.hasReady()) endOrphans(this.#host, this.#folders, () => this.#unusedSlots());
       if (isDraining) void this.#reportDrained(revision);
-      else this.#feed({ kind: 'exited', revision, because: 'its agent ended', isCrash: true });
+      else this.#feed({ kind: 'exited', revision, because, isCrash: true });
     } else if (!isDraining) {
       const readiness = await readReadiness(this.#host, proxy.slot);
       if (readiness === 'ending') this.#replace(proxy);
@@ -170,7 +172,8 @@ export class Proxies {
   }
 
   #watch(proxy: Watched): void {
-    if (!this.#watched.has(proxy.pid)) void killIfHung(this.#host, proxy);
+    if (!this.#watched.has(proxy.pid)) void killIfHung(this.#host, proxy, () => this.#hung.add(proxy.pid));
+    if (proxy.isReported && proxy.isDraining !== true) this.#order.markReady(proxy.slot);
     this.#watched.set(proxy.pid, proxy);
   }
 
@@ -181,15 +184,6 @@ export class Proxies {
   #unusedSlots(): readonly number[] {
     const used = [...this.#watched.values()].map(({ slot }) => slot);
     return slots.filter((slot) => !used.includes(slot));
-  }
-
-  /** The next one in turn, because an Envoy whose agent was killed may still use the last one. */
-  #nextSlot(): number {
-    const unused = this.#unusedSlots();
-    const slot = unused.find((each) => each > this.#lastSlot) ?? unused[0] ?? 0;
-    this.#lastSlot = slot;
-    this.#host.processes.killIn(slotPath(this.#folders, slot));
-    return slot;
   }
 
   /** If the tag changes often, drains end earlier. */
