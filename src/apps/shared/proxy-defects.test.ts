@@ -189,28 +189,18 @@ for (const [before, after, isLost] of [
     assert.equal(await findDefect({ old, fresh }), undefined, 'a new pod has its own agent');
   });
 
-for (const [name, expected] of [
-  ['db.test', /0\.4:5432, which leads to db\.test:5432/],
-  ['other.test', /^none$/],
-] as const)
-  test(`a proxy that has called ${name}, when db.test gets another address`, async () => {
-    const old = envoy({
-      '/listeners': 'a::240.240.0.3:5432',
-      '/clusters': `outbound|5432||${name}::192.0.2.1:5432::cx_total::1`,
-    });
-    const fresh = envoy({
-      '/listeners': 'a::240.240.0.4:5432',
-      [encodeURIComponent(String.raw`240\.240\.0\.4_5432`)]:
-        '"name": "240.240.0.4_5432",\n"cluster": "outbound|5432||db.test"',
-    });
-    assert.match((await findTrialDefect({ old, fresh })) ?? 'none', expected);
-    assert.match((await findInPlaceDefect({ old, fresh, isRescue: true })) ?? 'none', expected);
-    assert.match(
-      (await findInPlaceDefect({ old, fresh })) ?? 'none',
-      /0\.4:5432, which leads to db\.test:5432/,
-      'an upgrade of a pod',
-    );
+test('another address stops also a rollback, and also if Envoy has reset the counters of its host', async () => {
+  const old = envoy({
+    '/listeners': 'a::240.240.0.3:5432',
+    '/clusters': 'agent::/xds::cx_total::1\noutbound|5432||db.test::192.0.2.1:5432::cx_total::0',
   });
+  const fresh = envoy({
+    '/listeners': 'a::240.240.0.4:5432',
+    [encodeURIComponent(String.raw`240\.240\.0\.4_5432`)]: '"cluster": "outbound|5432||db.test"',
+  });
+  for (const find of [findTrialDefect, findInPlaceDefect])
+    assert.match((await find({ old, fresh, isRescue: true })) ?? 'none', /0\.4:5432, which leads to db\.test;/);
+});
 
 test('a lost backend does not stop the way back of a gateway', async () => {
   assert.equal(await findInPlaceDefect({ old: envoy(withBackend), fresh: envoy({}), isRescue: true }), undefined);

@@ -48,7 +48,7 @@ const uses = {
   extension: [[listeners, nameField]],
 } as const satisfies Readonly<Record<string, readonly Query[]>>;
 
-/** What `findTrialDefect` reads of an old sidecar. It also reads `called`, and for a gateway the hosts. */
+/** What `findTrialDefect` reads of an old sidecar. Of a gateway it also reads the hosts. */
 export const oldProxyPaths: readonly string[] = Object.values(queries).map(([path]) => path);
 
 /** A defect that the old proxy has too does not count, because it would stop every rollback. Rejects if the new proxy does not answer. */

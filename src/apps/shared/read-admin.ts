@@ -33,9 +33,6 @@ export const dumped = (resource: string, mask: string, filter = others): Query =
 /** The ports of listeners for all addresses. */
 export const wildcardPorts: Query = ['/listeners', /^.{1,256}?::(?:0\.0\.0\.0|\[::\]):(\d{1,5})$/gm];
 
-/** The clusters of Services that the proxy has called. Calls to former endpoints do not count. The answer lists all endpoints, so it can be long. */
-export const called: Query = ['/clusters', /^(outbound\|[^:\n]{1,256})::.{1,256}::cx_total::[1-9]/gm];
-
 /** Patterns have this many names, because Istio limits them to 32,768 instructions. */
 export const namesAtOnce = 50;
 
