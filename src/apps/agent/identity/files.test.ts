@@ -86,19 +86,46 @@ test('files with equal roots share one result', () => {
   assert.equal(secrets.roots('/a.pem') ?? assert.fail(), secrets.roots('//a.pem'));
 });
 
-test('many unused files are no longer polled, and a pair in use keeps its last valid content', async () => {
+/** An agent whose Envoy uses the pair and `inUse`. It has also asked for 1,000 files of a tenant. */
+function crowded(inUse: readonly string[]) {
   const fake = fakeHost({ files: first });
-  const polled = new Set<string>();
-  const stamp = (path: string) => (polled.add(path), fake.files.stamp(path));
+  const polled: string[] = [];
+  const stamp = (path: string): string | undefined => {
+    polled.push(path);
+    return fake.files.stamp(path);
+  };
   const host = { ...fake, files: { ...fake.files, stamp } };
-  const log = logTo(host, { json: false, level: 'error' });
-  const secrets = watchFiles({ host, log, debounceMs: 100, changed: () => void secrets.pair(pairFiles) });
-  secrets.pair(pairFiles);
+  const changed = (): void => {
+    secrets.pair(pairFiles);
+    for (const path of inUse) secrets.roots(path);
+  };
+  const secrets = watchFiles({ host, log: logTo(host, { json: false, level: 'error' }), debounceMs: 100, changed });
+  changed();
+  for (const path of tenantFiles) secrets.roots(path);
+  return { fake, secrets, polled };
+}
+
+const tenantFiles = Array.from({ length: 1000 }, (_, i) => `/tenant/${i}.pem`);
+
+test('many unused files are no longer polled, and a pair in use keeps its last valid content', async () => {
+  const { fake, secrets, polled } = crowded([]);
   write(fake, { '/k.pem': '2' });
-  for (let i = 0; i < 1000; i++) secrets.roots(`/tenant/${i}.pem`);
-  await fake.advance(2000);
-  polled.clear();
-  await fake.advance(2000);
-  assert.deepEqual([...polled], ['/c.pem', '/k.pem']);
+  await fake.advance(60_000);
+  polled.length = 0;
+  await fake.advance(1000);
+  assert.deepEqual(polled, ['/c.pem', '/k.pem']);
   assert.deepEqual(secrets.pair(pairFiles), { kind: 'pair', chain: first['/c.pem'], key: '1' });
+});
+
+test('many files in use are polled in turn, and the first ones every second', async () => {
+  const { fake, secrets, polled } = crowded(tenantFiles);
+  await fake.advance(60_000);
+  polled.length = 0;
+  await fake.advance(1000);
+  assert.ok(polled.length <= 51, `${polled.length} files were polled`);
+  write(fake, { ...second, '/tenant/999.pem': fakeCertificate('a', 1) });
+  await fake.advance(1100);
+  assert.deepEqual(secrets.pair(pairFiles), { kind: 'pair', chain: second['/c.pem'], key: '2' });
+  await fake.advance(41_000);
+  assert.equal(secrets.roots('/tenant/999.pem')?.kind, 'roots');
 });

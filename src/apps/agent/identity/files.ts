@@ -24,8 +24,9 @@ export interface FileWatchOptions extends Context {
 }
 
 const pollEveryMs = 1000;
-/** Up to this number, unused files are still watched. */
-const fewFiles = 100;
+/** More files than this are polled in turn, and forgotten when they are unused. A long path with many links takes a millisecond. */
+const fewFiles = 25;
+const forgetEveryRounds = 30;
 /** Paths are untrusted, because any team's DestinationRule can name one. The limit is four times that of a Secret. */
 const maxBytes = 4 * 2 ** 20;
 
@@ -51,7 +52,7 @@ export function watchFiles(options: FileWatchOptions): FileSecrets {
     let files = watched.get(key);
     if (files === undefined) {
       files = { paths, read, stamp: undefined, lastResult: '', secret: undefined, isUsed: true };
-      load({ ...options, changed: () => undefined }, files); // the caller gets the result anyway
+      load(options, files);
       watched.set(key, files);
     }
     files.isUsed = true;
@@ -68,20 +69,24 @@ export function watchFiles(options: FileWatchOptions): FileSecrets {
 function poll(options: FileWatchOptions, watched: Map<string, WatchedFiles>): () => void {
   const { host, debounceMs } = options;
   let cancel: () => void;
-  let limit = fewFiles;
+  let round = 0;
   const check = (): void => {
-    const changed = [...watched.values()].filter((files) => files.stamp !== stampOf(host, files.paths));
+    const changed = dueIn(round++, [...watched.values()]).filter((files) => files.stamp !== stampOf(host, files.paths));
     cancel = host.clock.after(changed.length === 0 ? pollEveryMs : debounceMs, () => {
-      for (const files of changed) load(options, files);
-      if (watched.size > limit) {
-        forgetUnused(options, watched);
-        limit = fewFiles + 2 * watched.size;
-      }
+      if (changed.filter((files) => load(options, files)).length > 0) options.changed();
+      if (watched.size > fewFiles && round % forgetEveryRounds === 0) forgetUnused(options, watched);
       check();
     });
   };
   check();
   return () => cancel();
+}
+
+/** The first files, which include the workload's own, and some of the others in turn. A poll blocks the agent, so it must be short. */
+function dueIn(round: number, all: readonly WatchedFiles[]): readonly WatchedFiles[] {
+  const otherPages = Math.max(1, Math.ceil(all.length / fewFiles) - 1);
+  const start = fewFiles * (1 + (round % otherPages));
+  return [...all.slice(0, fewFiles), ...all.slice(start, start + fewFiles)];
 }
 
 /** Otherwise a tenant could fill the memory of all agents, by naming other paths again and again. */
@@ -93,20 +98,22 @@ function forgetUnused({ changed }: FileWatchOptions, watched: Map<string, Watche
 
 /**
  * New content is read once more at the next poll, because a second change within the file system's time resolution has
- * the same stamp.
+ * the same stamp. Returns whether there is a new secret.
  */
-function load({ host, log, changed }: FileWatchOptions, files: WatchedFiles): void {
+function load({ host, log }: Context, files: WatchedFiles): boolean {
   const stamp = stampOf(host, files.paths);
   const result = files.read();
   const isNew = result !== files.lastResult && JSON.stringify(result) !== JSON.stringify(files.lastResult);
   files.lastResult = result;
   files.stamp = isNew ? undefined : stamp;
-  if (!isNew) return;
-  if (typeof result === 'string')
-    return log('warn', 'certificate files cannot be used', { files: files.paths, problem: result });
+  if (!isNew) return false;
+  if (typeof result === 'string') {
+    log('warn', 'certificate files cannot be used', { files: files.paths, problem: result });
+    return false;
+  }
   log('info', 'read certificate files', { files: files.paths });
   files.secret = result;
-  changed();
+  return true;
 }
 
 /** Never undefined, so that it differs from the stamp of files that must be read again. */
