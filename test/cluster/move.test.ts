@@ -279,7 +279,7 @@ const refusedBridges: readonly (readonly [what: string, changes: object, message
   ['a control plane without TLS', { env: [{ name: 'CA_ADDR', value: 'x.test:15010' }] }, /args and env/],
   ['without a variable', { env: [] }, /args and env/],
   [
-    'the token for the API server',
+    'write access to the token for the API server',
     { volumeMounts: [{ name: 'token', mountPath: '/var/run/secrets/kubernetes.io/serviceaccount' }] },
     /mount only/,
   ],

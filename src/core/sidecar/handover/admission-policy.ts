@@ -8,7 +8,7 @@ import {
   type PolicyRules,
 } from '../../std/account-policy.ts';
 import { revisionKey } from '../../workload/index.ts';
-import { apiTokenPath, omittedPaths, sparePaths, startKey, startValue, writtenPaths } from './bridge.ts';
+import { credentialPath, sparePaths, startKey, startValue, writtenPaths } from './bridge.ts';
 import { hasSameEnvironment, isControlPlane } from './bridge-environment.ts';
 import { bridgePrefix, proxyName } from './pod.ts';
 import { publishedAtKey } from './publication.ts';
@@ -90,7 +90,7 @@ const dataMount = [
   `o.mountPath in ${JSON.stringify(sparePaths)} && o.name == m.name && m.mountPath in ${JSON.stringify(writtenPaths)}`,
   '!o.?readOnly.orValue(false) && m.?mountPropagation.orValue("None") == "None"',
 ].join(' && ');
-const isMountedByProxy = `m.mountPath != "${apiTokenPath}" && p.?volumeMounts.orValue([]).exists(o, o == m || ${dataMount})`;
+const isMountedByProxy = `p.?volumeMounts.orValue([]).exists(o, o == m || ${dataMount})`;
 
 function bridgeRules(isAllowedImage: string): PolicyRules {
   return {
@@ -119,9 +119,9 @@ function bridgeRights(): PolicyRules {
       `c.?volumeMounts.orValue([]).all(m, ${isMountedByProxy})`,
     ),
     // Without a volume, an agent would use other settings or root certificates.
-    [`an ephemeral container must mount all paths of ${proxyName}, except for the token for the API server and the credential socket`]:
+    [`an ephemeral container must mount all paths of ${proxyName}, except for the credential socket`]:
       onBridgesAndProxy(
-        `p.?volumeMounts.orValue([]).all(o, o.mountPath in ${JSON.stringify(omittedPaths)} || c.?volumeMounts.orValue([]).exists(m, m.mountPath == o.mountPath))`,
+        `p.?volumeMounts.orValue([]).all(o, o.mountPath == "${credentialPath}" || c.?volumeMounts.orValue([]).exists(m, m.mountPath == o.mountPath))`,
       ),
     [`an ephemeral container must have the args and env of ${proxyName}, except for its ports, drain and control plane`]:
       onBridgesAndProxy(hasSameEnvironment),

@@ -10,14 +10,11 @@ import { bridgesOf, type Container, type Pod, proxyOf, runningBridges, type Vari
 import { variableOf } from './variables.ts';
 
 /** A bridge does not mount this. Istio's agent would find its own SDS socket there, and use or delete it as a credential socket. */
-const credentialPath = '/var/run/secrets/credential-uds';
+export const credentialPath = '/var/run/secrets/credential-uds';
 /** The files that the bridge writes must not replace those of the pod's own proxy. */
 export const writtenPaths = ['/etc/istio/proxy', '/var/run/secrets/workload-spiffe-uds', credentialPath];
 /** A bridge writes its files to the volume of one of these mounts, because the pod's own proxy has no sockets there. */
 export const sparePaths = ['/var/lib/istio/data', '/var/run/secrets/workload-spiffe-credentials'];
-/** The token for the API server, which a proxy does not need. */
-export const apiTokenPath = '/var/run/secrets/kubernetes.io/serviceaccount';
-export const omittedPaths = [apiTokenPath, credentialPath];
 
 /** The fields of PROXY_CONFIG that a bridge sets, as regular expressions for JavaScript and CEL. */
 export const configFields = {
@@ -75,7 +72,7 @@ export function bridgeFor(pod: Pod, injected: Pod): Container {
     // The same user, because Envoy shares its ports only with processes of that user.
     securityContext: { ...own.securityContext, readOnlyRootFilesystem: false },
     volumeMounts: (own.volumeMounts ?? [])
-      .filter(({ subPath, mountPath }) => subPath === undefined && !omittedPaths.includes(mountPath))
+      .filter(({ subPath, mountPath }) => subPath === undefined && mountPath !== credentialPath)
       .map((mount) => (writtenPaths.includes(mount.mountPath) && spare ? { ...mount, name: spare } : mount)),
   };
 }

@@ -55,6 +55,12 @@ test('the bridge is the new proxy with ports of its own, literal limits, and its
   );
 });
 
+test("a bridge mounts the service account's folder, because a DestinationRule can name its ca.crt", () => {
+  const volumeMounts = [{ name: 'kube-api-access-a', mountPath: '/var/run/secrets/kubernetes.io/serviceaccount' }];
+  const spec = { containers: [{ name: 'istio-proxy', volumeMounts }] };
+  assert.deepEqual(bridgeFor({ ...old, spec }, next).volumeMounts, volumeMounts);
+});
+
 test("a bridge has no hook, so its drain deadline is longer than that of the pod's own proxy", () => {
   const spec = { containers: [{ name: 'istio-proxy', env: [{ name: 'FAIRWAY_DRAIN_DEADLINE', value: '13s' }] }] };
   const found = bridgeFor({ ...old, spec }, next).env?.filter(({ name }) => name === 'FAIRWAY_DRAIN_DEADLINE');
