@@ -89,7 +89,7 @@ function dueIn(round: number, all: readonly WatchedFiles[]): readonly WatchedFil
   return [...all.slice(0, fewFiles), ...all.slice(start, start + fewFiles)];
 }
 
-/** Otherwise a tenant could fill the memory of all agents, by naming other paths again and again. */
+/** Otherwise a tenant could fill the memory of all agents, by repeatedly naming other paths. */
 function forgetUnused({ changed }: FileWatchOptions, watched: Map<string, WatchedFiles>): void {
   for (const files of watched.values()) files.isUsed = false;
   changed();

@@ -185,7 +185,7 @@ test('an agent that serves is killed if it hangs for a minute', async () => {
   assert.deepEqual(reasons, ['its agent did not answer for a minute']);
 });
 
-test('the Envoy of a killed agent goes on, however many later starts fail', async () => {
+test('the Envoy of a killed agent goes on, also if many later starts fail', async () => {
   const { proxies, running, cleared, advance } = machine();
   proxies.start('a');
   await proxies.poll();
