@@ -156,8 +156,11 @@ test('a command that does not exist is a StartError, and Failed is exit status 1
 });
 
 test('PID 1 without a handler ignores TERM; a second Ctrl-C kills the pods, but not the first one that npx repeats', async () => {
-  const run = runPods(shellPod('deaf', 'echo up; sleep 600'));
+  const hooked = { name: 'main', command: ['sleep', '600'], lifecycle: { preStop: { sleep: { seconds: 25 } } } };
+  const sleeper = { kind: 'Pod', metadata: { name: 'sleeper' }, spec: { containers: [hooked] } };
+  const run = runPods([shellPod('deaf', 'echo up; sleep 600'), sleeper]);
   await run.saw('| up');
+  await run.saw('sleeper: Running');
   run.child.kill('SIGINT');
   await run.saw('a second signal kills them');
   run.child.kill('SIGINT');
@@ -166,7 +169,7 @@ test('PID 1 without a handler ignores TERM; a second Ctrl-C kills the pods, but 
   const startMs = performance.now();
   run.child.kill('SIGINT');
   assert.equal(await run.ended, 1);
-  assert.ok(performance.now() - startMs < 5000, 'the run did not wait for the grace period of 30 s');
+  assert.ok(performance.now() - startMs < 5000, 'the run waited neither for the grace period nor for the hook');
   run.remove();
 });
 

@@ -73,10 +73,10 @@ export class RunningPod {
     this.#applyEffects(effects);
   }
 
-  /** Ignores further results of the runtime, and sets no more timers. */
+  /** Ends the pod without waiting for its hooks or its grace period. */
   stop(): void {
-    this.#isOver = true;
     clearTimeout(this.#timer);
+    void this.#finish();
   }
 
   /** The engine requires times that do not decrease, but the machine's clock can be set back. */

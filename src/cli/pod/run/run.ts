@@ -136,18 +136,16 @@ function listenToSignals(host: PodHost, node: PodNode, io: Io): Signals {
     } else if (!wasForced && io.nowMs() - firstMs >= echoMs) {
       wasForced = true;
       writeLine(io.stderr, `${name}: killing the pods`);
+      setTimeout(stop, echoMs).unref(); // a third signal ends the process, in case the runtime hangs
       force(node.close());
     }
   };
   const names = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+  function stop(): void {
+    for (const name of names) process.off(name, onSignal);
+  }
   for (const name of names) process.on(name, onSignal);
-  return {
-    forced: promise,
-    wasForced: () => wasForced,
-    stop: () => {
-      for (const name of names) process.off(name, onSignal);
-    },
-  };
+  return { forced: promise, wasForced: () => wasForced, stop };
 }
 
 function imagesOf(flags: readonly string[], io: Io): ReadonlyMap<string, string> {
