@@ -7,23 +7,24 @@ const allocated: Query = ['/listeners', /^.{1,256}?::((?:240\.240\.[\d.]{3,7}|\[
 const controlPlane: Query = ['/server_info', /"discoveryAddress": "(.{1,256}?)"/g];
 
 /**
- * The pod's DNS keeps the old addresses. Each ServiceEntry counts, because Envoy cannot say which ones are in use:
- * it resets its counters of connections when a DestinationRule or an endpoint changes.
+ * The pod's DNS keeps the old addresses. Each ServiceEntry counts, because Envoy's statistics do not show which ones are in use:
+ * the counters of connections start again when a DestinationRule or an endpoint changes.
  * @param own the proxy that the injector added. `proxies.old` can be the bridge of an earlier move
  */
 export async function findAddressDefect(proxies: Proxies, own: ReadAdmin): Promise<string | undefined> {
-  const [address] = await changedAddresses(proxies);
+  const address = await findChangedAddress(proxies);
   if (address === undefined) return undefined;
   // A proxy of the agent's own istiod has the same addresses as the agent.
   const ofAgent = await namesOf(own, controlPlane);
   if (ofAgent.size > 0 && (await without(ofAgent, proxies.fresh, controlPlane)).size === 0) return undefined;
-  return `${await describe(proxies.fresh, address, 'pod')}, or replace the pod`;
+  return await describe(proxies.fresh, address, 'pod');
 }
 
 /** On a machine both agents answer queries while both proxies run, and applications cache the answers. */
 export async function findMachineAddressDefect(proxies: Proxies): Promise<string | undefined> {
-  const [address] = await changedAddresses(proxies);
-  return address && `${await describe(proxies.fresh, address, 'machine')}, or restart the machine`;
+  const address = await findChangedAddress(proxies);
+  if (address === undefined) return undefined;
+  return `${await describe(proxies.fresh, address, 'machine')}. If you have switched DNS capture on, restart the machine`;
 }
 
 async function describe(fresh: ReadAdmin, address: string, owner: 'pod' | 'machine'): Promise<string> {
@@ -32,16 +33,16 @@ async function describe(fresh: ReadAdmin, address: string, owner: 'pod' | 'machi
   const [host] = await namesOf(fresh, [path, /"outbound\|\d{1,5}\|[^|"\n]{0,63}\|([^"\n]{1,256})"/g]);
   // A VirtualService can route the address to another host.
   const route = host === undefined ? '' : `, which leads to ${escapeControls(host)}`;
-  return `the new proxy expects another address than the ${owner}'s DNS has for a ServiceEntry: ${address}${route}; give it the same address in both revisions, set the same PILOT_ENABLE_IP_AUTOALLOCATE in both istiods`;
+  return `the new proxy expects another address than the ${owner}'s DNS has for a ServiceEntry: ${address}${route}; give it the same address in both revisions, set the same PILOT_ENABLE_IP_AUTOALLOCATE in both istiods, or replace the ${owner}`;
 }
 
-/** The new addresses on ports that have lost a listener. Without a new address, a wildcard has replaced the listener, or its ServiceEntry was deleted. */
-async function changedAddresses({ old, fresh }: Proxies): Promise<ReadonlySet<string>> {
+/** A new address on a port that has lost a listener. Without a new address, a wildcard has replaced the listener, or its ServiceEntry was deleted. */
+async function findChangedAddress({ old, fresh }: Proxies): Promise<string | undefined> {
   const [before, after] = await Promise.all([listenersOf(old), listenersOf(fresh)]);
   const dropped = portsOf(before.addresses.difference(after.addresses)).union(
     before.wildcards.difference(after.wildcards),
   );
-  return new Set([...after.addresses.difference(before.addresses)].filter((each) => dropped.has(portOf(each))));
+  return [...after.addresses.difference(before.addresses)].find((each) => dropped.has(portOf(each)));
 }
 
 /** A ServiceEntry without an allocated address has a listener for all addresses. */

@@ -86,46 +86,16 @@ test('files with equal roots share one result', () => {
   assert.equal(secrets.roots('/a.pem') ?? assert.fail(), secrets.roots('//a.pem'));
 });
 
-/** An agent whose Envoy uses the pair and `inUse`. It has also asked for 1,000 files of a tenant. */
-function crowded(inUse: readonly string[]) {
-  const fake = fakeHost({ files: first });
-  const polled: string[] = [];
-  const stamp = (path: string): string | undefined => {
-    polled.push(path);
-    return fake.files.stamp(path);
-  };
-  const host = { ...fake, files: { ...fake.files, stamp } };
-  const changed = (): void => {
-    secrets.pair(pairFiles);
-    for (const path of inUse) secrets.roots(path);
-  };
-  const secrets = watchFiles({ host, log: logTo(host, { json: false, level: 'error' }), debounceMs: 100, changed });
-  changed();
-  for (const path of tenantFiles) secrets.roots(path);
-  return { fake, secrets, polled };
-}
-
-const tenantFiles = Array.from({ length: 1000 }, (_, i) => `/tenant/${i}.pem`);
-
-test('many unused files are no longer polled, and a pair in use keeps its last valid content', async () => {
-  const { fake, secrets, polled } = crowded([]);
-  write(fake, { '/k.pem': '2' });
-  await fake.advance(60_000);
-  polled.length = 0;
-  await fake.advance(1000);
-  assert.deepEqual(polled, ['/c.pem', '/k.pem']);
-  assert.deepEqual(secrets.pair(pairFiles), { kind: 'pair', chain: first['/c.pem'], key: '1' });
-});
-
-test('many files in use are polled in turn, and the first ones every second', async () => {
-  const { fake, secrets, polled } = crowded(tenantFiles);
-  await fake.advance(60_000);
-  polled.length = 0;
-  await fake.advance(1000);
-  assert.ok(polled.length <= 51, `${polled.length} files were polled`);
-  write(fake, { ...second, '/tenant/999.pem': fakeCertificate('a', 1) });
-  await fake.advance(1100);
-  assert.deepEqual(secrets.pair(pairFiles), { kind: 'pair', chain: second['/c.pem'], key: '2' });
-  await fake.advance(41_000);
-  assert.equal(secrets.roots('/tenant/999.pem')?.kind, 'roots');
+test("many named files take turns, and the workload's own are polled every second", async () => {
+  const { host, secrets } = watching(first);
+  const paths = Array.from({ length: 1000 }, (_, i) => `/tenant/${i}.pem`);
+  const countRead = (): number => paths.filter((path) => secrets.roots(path, path) !== undefined).length;
+  assert.equal(countRead(), 0);
+  secrets.pair(pairFiles);
+  await host.advance(60_000);
+  write(host, { ...second, ...Object.fromEntries(paths.map((path) => [path, fakeCertificate('a', 1)])) });
+  while (countRead() === 0) await host.advance(50);
+  assert.deepEqual([countRead(), secrets.pair(pairFiles)], [50, { kind: 'pair', chain: second['/c.pem'], key: '2' }]);
+  await host.advance(3000);
+  assert.equal(countRead(), 1000);
 });

@@ -2,7 +2,7 @@
 // used only when key and certificate belong together: while a writer has replaced only one of them, the previous pair
 // is served.
 //
-// Files are polled every second instead of watched with inotify: this detects every way of replacing a file, including
+// Files are polled instead of watched with inotify: this detects every way of replacing a file, including
 // the kubelet's symbolic links and mounts, and uses none of the inotify watches that nodes run out of.
 import { type KeyPairFiles, pemFile, type Secret } from '../../../core/sidecar/identity/index.ts';
 import type { Host } from '../../../ports/host.ts';
@@ -10,23 +10,23 @@ import { readableCertificates } from '../grpc-tls.ts';
 import type { Context } from '../part.ts';
 
 export interface FileSecrets {
-  /** Undefined: a file is missing or cannot be used. */
-  readonly pair: (files: KeyPairFiles) => Secret | undefined;
-  readonly roots: (path: string) => Secret | undefined;
+  /** Undefined: a file is missing or cannot be used. `name` is that of the secret, if the paths are a part of it. */
+  readonly pair: (files: KeyPairFiles, name?: string) => Secret | undefined;
+  readonly roots: (path: string, name?: string) => Secret | undefined;
+  /** Stops watching the files of a secret. */
+  readonly forget: (name: string) => void;
   readonly stop: () => void;
 }
 
 export interface FileWatchOptions extends Context {
   /** Delay between a change and reading the file. */
   readonly debounceMs: number;
-  /** Must ask again for all secrets that are in use. */
   readonly changed: () => void;
 }
 
 const pollEveryMs = 1000;
-/** More files than this are polled in turn, and forgotten when they are unused. A long path with many links takes a millisecond. */
-const fewFiles = 25;
-const forgetEveryRounds = 30;
+/** A poll blocks the agent, and a long path with many links takes a millisecond. More secrets than this take turns. */
+const namedPerPoll = 50;
 /** Paths are untrusted, because any team's DestinationRule can name one. The limit is four times that of a Secret. */
 const maxBytes = 4 * 2 ** 20;
 
@@ -38,62 +38,54 @@ interface WatchedFiles {
   lastResult: Secret | string;
   /** The last valid content. */
   secret: Secret | undefined;
-  /** Whether it was requested since the last search for unused files. */
-  isUsed: boolean;
+}
+
+/** Files with a name come from the mesh's configuration. The others are the workload's own. */
+interface Watched {
+  readonly own: Map<string, WatchedFiles>;
+  readonly named: Map<string, WatchedFiles>;
 }
 
 export function watchFiles(options: FileWatchOptions): FileSecrets {
   const { host } = options;
-  const watched = new Map<string, WatchedFiles>();
+  const watched: Watched = { own: new Map(), named: new Map() };
   const readRoots = rootsReader(host);
   let stop: (() => void) | undefined;
-  const secretOf = (paths: readonly string[], read: WatchedFiles['read']): Secret | undefined => {
-    const key = paths.join('~');
-    let files = watched.get(key);
+  const secretOf = (name: string | undefined, paths: readonly string[], read: WatchedFiles['read']) => {
+    const [list, key] = name === undefined ? [watched.own, paths.join('~')] : [watched.named, name];
+    let files = list.get(key);
     if (files === undefined) {
-      files = { paths, read, stamp: undefined, lastResult: '', secret: undefined, isUsed: true };
+      files = { paths, read, stamp: undefined, lastResult: '', secret: undefined };
       load(options, files);
-      watched.set(key, files);
+      list.set(key, files);
     }
-    files.isUsed = true;
     stop ??= poll(options, watched);
     return files.secret;
   };
   return {
-    pair: (files) => secretOf([files.chain, files.key], () => readPair(host, files)),
-    roots: (path) => secretOf([path], () => readRoots(path)),
+    pair: (files, name) => secretOf(name, [files.chain, files.key], () => readPair(host, files)),
+    roots: (path, name) => secretOf(name, [path], () => readRoots(path)),
+    forget: (name) => void watched.named.delete(name),
     stop: () => stop?.(),
   };
 }
 
-function poll(options: FileWatchOptions, watched: Map<string, WatchedFiles>): () => void {
-  const { host, debounceMs } = options;
+function poll(options: FileWatchOptions, { own, named }: Watched): () => void {
+  const { host, debounceMs, changed } = options;
   let cancel: () => void;
-  let round = 0;
+  let start = 0;
   const check = (): void => {
-    const changed = dueIn(round++, [...watched.values()]).filter((files) => files.stamp !== stampOf(host, files.paths));
-    cancel = host.clock.after(changed.length === 0 ? pollEveryMs : debounceMs, () => {
-      if (changed.filter((files) => load(options, files)).length > 0) options.changed();
-      if (watched.size > fewFiles && round % forgetEveryRounds === 0) forgetUnused(options, watched);
+    start = start + namedPerPoll < named.size ? start + namedPerPoll : 0;
+    const polled = [...own.values(), ...named.values().drop(start).take(namedPerPoll)];
+    const stale = polled.filter((files) => files.stamp !== stampOf(host, files.paths));
+    cancel = host.clock.after(stale.length === 0 ? pollEveryMs : debounceMs, () => {
+      const results = stale.map((files) => load(options, files));
+      if (results.includes(true)) changed();
       check();
     });
   };
   check();
   return () => cancel();
-}
-
-/** The first files, which include the workload's own, and some of the others in turn. A poll blocks the agent, so it must be short. */
-function dueIn(round: number, all: readonly WatchedFiles[]): readonly WatchedFiles[] {
-  const otherPages = Math.max(1, Math.ceil(all.length / fewFiles) - 1);
-  const start = fewFiles * (1 + (round % otherPages));
-  return [...all.slice(0, fewFiles), ...all.slice(start, start + fewFiles)];
-}
-
-/** Otherwise a tenant could fill the memory of all agents, by repeatedly naming other paths. */
-function forgetUnused({ changed }: FileWatchOptions, watched: Map<string, WatchedFiles>): void {
-  for (const files of watched.values()) files.isUsed = false;
-  changed();
-  for (const [key, { isUsed }] of watched) if (!isUsed) watched.delete(key);
 }
 
 /**

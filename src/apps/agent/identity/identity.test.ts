@@ -293,6 +293,21 @@ test('if another program serves the workload certificate, the agent serves only 
   assert.deepEqual(ca.orders, []);
 });
 
+test('the files of a secret are watched until its last stream ends', async () => {
+  const { host, start } = scene({ files: { '/r.pem': fakeCertificate('1', 1e13) } });
+  await start();
+  const streams = [open(host, ownSocket), open(host, ownSocket)];
+  for (const { call } of streams) void call.send(ask('file-root:/r.pem'));
+  await host.advance(2000);
+  for (const [i, { call }] of streams.entries()) {
+    call.cancel();
+    await host.advance(2000);
+    host.written.set('/r.pem', fakeCertificate(String(i + 2), 1e13));
+    await host.advance(2000);
+  }
+  assert.equal(host.lines.filter((line) => line.includes('read certificate files')).length, 2);
+});
+
 test('a socket file without a listener is removed', async () => {
   const { host, start } = scene({ files: { [ownSocket]: '' } });
   assert.equal((await start()).problem, undefined);

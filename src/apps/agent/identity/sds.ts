@@ -38,6 +38,7 @@ const forms: Readonly<Record<string, XdsVariant>> = {
 
 export function sdsServer(options: SdsOptions): SdsServer {
   const streams = new Set<OpenStream>();
+  const onNames = countSubscriptions(options);
   return {
     answer: async (call) => {
       const form = forms[call.method];
@@ -45,9 +46,11 @@ export function sdsServer(options: SdsOptions): SdsServer {
       const stream: OpenStream = { call, state: newStream(form), isSending: false };
       streams.add(stream);
       try {
-        return await readRequests(options, stream);
+        return await readRequests(options, stream, onNames);
       } finally {
         streams.delete(stream);
+        onNames(stream.state.names, new Set());
+        stream.state = newStream(form); // a running `sendDue` must not ask for its secrets again
       }
     },
     changed: () => streams.forEach((stream) => void sendDue(options, stream)),
@@ -60,13 +63,29 @@ interface OpenStream {
   isSending: boolean;
 }
 
-async function readRequests(options: SdsOptions, stream: OpenStream): Promise<GrpcStatus> {
+/** Called when the names of a stream change. */
+type OnNames = (before: ReadonlySet<string>, after: ReadonlySet<string>) => void;
+
+/** Forgets a secret with its last subscription. Otherwise a tenant could fill the memory of all agents with ever new paths. */
+function countSubscriptions({ secrets }: SdsOptions): OnNames {
+  const counts = new Map<string, number>();
+  return (before, after) => {
+    for (const name of after.symmetricDifference(before)) {
+      const count = (counts.get(name) ?? 0) + (after.has(name) ? 1 : -1);
+      if (count > 0) counts.set(name, count);
+      else if (counts.delete(name)) secrets.forget(name);
+    }
+  };
+}
+
+async function readRequests(options: SdsOptions, stream: OpenStream, onNames: OnNames): Promise<GrpcStatus> {
   for await (const bytes of stream.call.messages(maxRequestBytes)) {
     const request = readSecretRequest(stream.state.variant, bytes);
     if (request === undefined) return { code: 'INVALID_ARGUMENT', message: 'a message that cannot be read' };
     if (request.rejection !== undefined) options.log('warn', 'Envoy rejected a secret', { problem: request.rejection });
     const before = stream.state.names;
     stream.state = onRequest(stream.state, request);
+    onNames(before, stream.state.names);
     for (const name of stream.state.names) if (!before.has(name)) logSubscription(options, name);
     void sendDue(options, stream);
   }

@@ -6,7 +6,6 @@ import {
   mergeRoots,
   type NamedSecret,
   parseSecretName,
-  type RequestedSecret,
   type Secret,
 } from '../../../core/sidecar/identity/index.ts';
 import { sha256Hex } from '../../../core/std/sha256.ts';
@@ -18,6 +17,8 @@ import type { WorkloadCertificate } from './workload.ts';
 export interface Secrets {
   /** Undefined: it does not exist, or not yet. */
   readonly get: (name: string) => NamedSecret | undefined;
+  /** No stream needs the secret any more. */
+  readonly forget: (name: string) => void;
 }
 
 export interface SecretSources {
@@ -38,9 +39,10 @@ export function secretsFrom(sources: SecretSources): Secrets {
   const versionOf = versions();
   return {
     get: (name) => {
-      const secret = withKeyProvider(sources, secretOf(sources, parseSecretName(name)));
+      const secret = withKeyProvider(sources, secretOf(sources, name));
       return secret === undefined ? undefined : { name, version: versionOf(secret), secret };
     },
+    forget: sources.files.forget,
   };
 }
 
@@ -48,16 +50,17 @@ function withKeyProvider({ keyProvider }: SecretSources, secret: Secret | undefi
   return secret?.kind === 'pair' && keyProvider !== undefined ? { ...secret, provider: keyProvider } : secret;
 }
 
-function secretOf(sources: SecretSources, resource: RequestedSecret): Secret | undefined {
+function secretOf(sources: SecretSources, name: string): Secret | undefined {
+  const resource = parseSecretName(name);
   switch (resource.kind) {
     case 'workload':
       return workloadPair(sources);
     case 'roots':
       return trustedRoots(sources);
     case 'key-pair':
-      return sources.files.pair({ chain: resource.certificate, key: resource.key });
+      return sources.files.pair({ chain: resource.certificate, key: resource.key }, name);
     case 'root-file':
-      return withCrl(sources, sources.files.roots(resource.path));
+      return withCrl(sources, sources.files.roots(resource.path, name));
     case 'system-roots':
       return systemRoots(sources);
     case 'malformed':

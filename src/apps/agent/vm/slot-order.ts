@@ -13,7 +13,7 @@ export class SlotOrder {
     this.#lastReady = slot;
   }
 
-  /** The next slot in turn. It skips that of the last ready proxy, because no later one may work. */
+  /** The next slot in turn. It skips that of the last ready proxy, because all later starts may fail. */
   take(unused: readonly number[]): number {
     const free = unused.filter((slot) => slot !== this.#lastReady);
     this.#last = free.find((slot) => slot > this.#last) ?? free[0] ?? unused[0] ?? 0;
