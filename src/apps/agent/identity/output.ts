@@ -17,7 +17,7 @@ export interface OutputFiles {
 
 const retryMs = 60_000;
 
-export function outputCertificates(output: OutputFolder, secrets: Secrets, context: Context): OutputFiles {
+export function outputCertificates(output: OutputFolder, secrets: Pick<Secrets, 'get'>, context: Context): OutputFiles {
   let cancelRetry = (): void => undefined;
   const write = (): void => {
     cancelRetry();
@@ -30,7 +30,7 @@ export function outputCertificates(output: OutputFolder, secrets: Secrets, conte
  * Replaces each file atomically, the key first, as Istio's agent does. Returns false if a file could not be written.
  * If the chain fails, it tries to restore the old key, because a VM whose token has expired needs a pair that matches.
  */
-function writeFiles({ folder, mode }: OutputFolder, secrets: Secrets, { host, log }: Context): boolean {
+function writeFiles({ folder, mode }: OutputFolder, secrets: Pick<Secrets, 'get'>, { host, log }: Context): boolean {
   const write = (name: string, text: string): boolean => {
     const path = `${folder}/${name}`;
     const problem = host.files.read(path) === text ? undefined : host.files.write(path, text, { mode });

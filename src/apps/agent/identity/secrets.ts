@@ -17,7 +17,7 @@ import type { WorkloadCertificate } from './workload.ts';
 export interface Secrets {
   /** Undefined: it does not exist, or not yet. */
   readonly get: (name: string) => NamedSecret | undefined;
-  /** No stream needs the secret any more. */
+  /** Called when the last subscription of a secret has ended. */
   readonly forget: (name: string) => void;
 }
 
