@@ -7,7 +7,7 @@ import { bridgePorts } from './bridge-ports.ts';
 import { asNewPod, destinationOf, incompatibility, isFromSameRepository } from './destination.ts';
 import { controlPlaneOf, envoyQuery, readEnvoy, readTraffic, trackHandshakes } from './envoy-facts.ts';
 import { readProxySize } from './memory.ts';
-import { movedMetadata, presentMetadata } from './metadata.ts';
+import { isMixedProxy, movedMetadata, presentMetadata } from './metadata.ts';
 import { type Container, endOfBridge, type Pod, proxyOf } from './pod.ts';
 import { type Destination, recordKey, recordOf } from './record.ts';
 import { bridgeRefusal, podRefusal } from './refusal.ts';
@@ -60,6 +60,19 @@ test("a bridge mounts the service account's folder, because a DestinationRule ca
   const spec = { containers: [{ name: 'istio-proxy', volumeMounts }] };
   assert.deepEqual(bridgeFor({ ...old, spec }, next).volumeMounts, volumeMounts);
 });
+
+for (const [address, isMixed] of [
+  ['istiod-1-26-0:15012', true],
+  ['istiod-1-25-2:15012', false],
+] as const)
+  test(`a restarted proxy with its old image and the control plane ${address} ${isMixed ? 'needs' : 'does not need'} another restart`, () => {
+    const record = movedMetadata(old, destination, 'call').annotations[recordKey] ?? '';
+    const metadata = { ...old.metadata, annotations: { ...old.metadata.annotations, [recordKey]: record } };
+    const restarted = [{ name: 'istio-proxy', restartCount: 1 }];
+    const pod = { ...old, metadata, status: { containerStatuses: restarted, initContainerStatuses: restarted } };
+    // A repair that has restored the old address finds that one in the record of its move.
+    assert.equal(isMixedProxy(pod, { ...destination, address }, address), isMixed);
+  });
 
 test("a bridge has no hook, so its drain deadline is longer than that of the pod's own proxy", () => {
   const spec = { containers: [{ name: 'istio-proxy', env: [{ name: 'FAIRWAY_DRAIN_DEADLINE', value: '13s' }] }] };

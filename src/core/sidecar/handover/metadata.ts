@@ -3,6 +3,7 @@ import { withoutUndefined } from '../../std/json.ts';
 import { injectedRevision, revisionKey } from '../../workload/index.ts';
 import { startKey, startValue } from './bridge.ts';
 import { separateCaOf } from './ca-service.ts';
+import { destinationOf } from './destination.ts';
 import { type Pod, proxyOf, proxyStatusOf } from './pod.ts';
 import { addressKey, type Destination, isDrained, isOriginal, type MoveRecord, recordKey, recordOf } from './record.ts';
 
@@ -100,7 +101,9 @@ export function isMixedProxy(pod: Pod, destination: Destination, controlPlane: s
   const old = unchangedProxy(pod);
   if (old === undefined || controlPlane !== destination.address || (proxyStatusOf(pod)?.restartCount ?? 0) === 0)
     return false;
-  return (['revision', 'image', 'address'] as const).every((key) => old[key] !== destination[key]);
+  // Without the annotation, the proxy uses the address from its injector.
+  const before = { ...old, address: old.address || destinationOf(pod)?.address };
+  return (['revision', 'image', 'address'] as const).every((key) => before[key] !== destination[key]);
 }
 
 /** The metadata of the move that the pod records, with this call. Undefined if it records none. */
