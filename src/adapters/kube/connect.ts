@@ -9,7 +9,7 @@ import { withoutCredentials } from '../../core/std/without-credentials.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { trustMachineRoots } from '../node/machine-roots.ts';
-import { proxyFor } from '../node/proxy-for.ts';
+import { parseProxy, proxyFor } from '../node/proxy-for.ts';
 import { type FollowOptions, followResource } from './follow.ts';
 import { type KubeconfigChoice, loadKubeconfig } from './kubeconfig.ts';
 import { podHttp } from './pod-http.ts';
@@ -75,6 +75,8 @@ function chooseProxy(config: KubeConfig, ofEnvironment: string | undefined): boo
   const cluster = config.getCurrentCluster();
   if (cluster === null || config.getCurrentContext() === 'inClusterContext') return false;
   const proxyUrl = cluster.proxyUrl || ofEnvironment;
+  if (proxyUrl !== undefined)
+    parseProxy(proxyUrl, cluster.proxyUrl ? 'proxy-url in the kubeconfig' : 'HTTPS_PROXY or HTTP_PROXY');
   Object.assign(cluster, { proxyUrl });
   return proxyUrl !== undefined;
 }

@@ -27,14 +27,19 @@ export function nodeProxyEnv(env: Environment): Environment {
   const checked = { ...env };
   for (const name of ['HTTPS_PROXY', 'https_proxy', 'HTTP_PROXY', 'http_proxy']) {
     if (!env[name]) continue;
-    const url = URL.parse(withScheme(env[name]));
-    if (url === null || !isProxyAddress(url))
-      throw new UsageError(`${name} is not the address of a proxy`, {
-        hint: 'write http://USER:PASSWORD@HOST:PORT, and percent-encode special characters in the password',
-      });
+    const url = parseProxy(env[name], name);
     checked[name] = url.protocol.startsWith('socks') ? undefined : url.href;
   }
   return checked;
+}
+
+/** @throws UsageError that names `source`, but not the address with its password */
+export function parseProxy(address: string, source: string): URL {
+  const url = URL.parse(withScheme(address));
+  if (url !== null && isProxyAddress(url)) return url;
+  throw new UsageError(`${source} is not the address of a proxy`, {
+    hint: 'write http://USER:PASSWORD@HOST:PORT, and percent-encode special characters in the password',
+  });
 }
 
 /** A password with `#`, `?` or `/` can give a valid URL, whose host is the user's name. */

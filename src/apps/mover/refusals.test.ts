@@ -10,3 +10,8 @@ for (const [webhook, hint] of [
   test(`the hint after a denial by ${webhook}`, () => {
     assert.match(withWayOut(`admission webhook "${webhook}" denied the request: no`).hint ?? '', hint);
   });
+
+test('a mover that lacks a right needs its manifests again', () => {
+  const because = 'replicasets.apps "web" is forbidden: User "system:serviceaccount:a:fairway-mover" cannot get it';
+  assert.match(withWayOut(because).because, /apply the mover's manifests again/);
+});

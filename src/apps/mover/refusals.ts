@@ -15,6 +15,12 @@ export function withWayOut(because: string): Refusal {
       because,
       hint: 'correct this in the workload, and deploy. Do not restart the pod before: the injector would reject its successor',
     };
+  if (/User "system:serviceaccount:[^":]*:fairway-mover" cannot/.test(because))
+    return {
+      // If two ways are refused, only the hint of the first one is shown.
+      because: `${because} (the rights depend on fairway.yml, so apply the mover's manifests again)`,
+      hint: 'run `fairway mover manifests`, or upgrade the chart',
+    };
   if (!because.includes('exceeded quota'))
     return { because, hint: "ask the cluster's administrator to allow the request, or restart the pod instead" };
   return {
