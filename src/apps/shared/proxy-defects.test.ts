@@ -189,18 +189,49 @@ for (const [before, after, isLost] of [
     assert.equal(await findDefect({ old, fresh }), undefined, 'a new pod has its own agent');
   });
 
-test('another address stops also a rollback, and also if Envoy has reset the counters of its host', async () => {
-  const old = envoy({
-    '/listeners': 'a::240.240.0.3:5432',
-    '/clusters': 'agent::/xds::cx_total::1\noutbound|5432||db.test::192.0.2.1:5432::cx_total::0',
+/** A sidecar with listeners on port 443 and the hosts that they lead to. Its counters do not show any call. */
+function withListeners(listeners: Readonly<Record<string, string>>, otherHosts: readonly string[] = []): ReadAdmin {
+  const entries = Object.entries(listeners);
+  const dump = (isWildcard: boolean): string =>
+    entries
+      .filter(([address]) => (address === '0.0.0.0') === isWildcard)
+      .map(([address, name]) => `"name": "${address}_443",\n"cluster": "outbound|443||${name}"`)
+      .join('\n');
+  const hosts = [...Object.values(listeners), ...otherHosts];
+  return envoy({
+    '/listeners': ['virtualInbound::0.0.0.0:15006', ...entries.map(([address]) => `a::${address}:443`)].join('\n'),
+    active_clusters: hosts.map((name) => `  "name": "outbound|443||${name}"\n`).join(''),
+    'name_regex=(240': dump(false),
+    'name_regex=(0': dump(true),
   });
-  const fresh = envoy({
-    '/listeners': 'a::240.240.0.4:5432',
-    [encodeURIComponent(String.raw`240\.240\.0\.4_5432`)]: '"cluster": "outbound|5432||db.test"',
+}
+
+const [any, db] = [{ '0.0.0.0': '*.test' }, { '240.240.0.3': 'db.test' }];
+for (const [what, old, fresh, isLost] of [
+  ['gets another address', withListeners({ '240.240.9.9': 'db.test' }), withListeners(db), true],
+  [
+    'gets an address, while another keeps the wildcard',
+    withListeners(any, ['db.test']),
+    withListeners({ ...any, ...db }),
+    true,
+  ],
+  [
+    'loses its address, while another has the wildcard',
+    withListeners({ ...any, ...db }),
+    withListeners(any, ['db.test']),
+    true,
+  ],
+  ['loses its address, and gets the wildcard', withListeners(db), withListeners({ '0.0.0.0': 'db.test' }), false],
+  ['is new', withListeners(any), withListeners({ ...any, ...db }), false],
+  ['is deleted', withListeners({ ...any, ...db }), withListeners(any), false],
+] as const)
+  test(`a ServiceEntry that ${what} ${isLost ? 'stops' : 'does not stop'} a rollback`, async () => {
+    for (const find of [findTrialDefect, findInPlaceDefect])
+      assert.match(
+        (await find({ old, fresh, isRescue: true })) ?? 'none',
+        isLost ? /0\.3:443, which leads to db\.test;/ : /^none$/,
+      );
   });
-  for (const find of [findTrialDefect, findInPlaceDefect])
-    assert.match((await find({ old, fresh, isRescue: true })) ?? 'none', /0\.4:5432, which leads to db\.test;/);
-});
 
 test('a lost backend does not stop the way back of a gateway', async () => {
   assert.equal(await findInPlaceDefect({ old: envoy(withBackend), fresh: envoy({}), isRescue: true }), undefined);

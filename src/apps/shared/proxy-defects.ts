@@ -5,6 +5,7 @@ import { findAddressDefect, findMachineAddressDefect } from './address-defects.t
 import { findGatewayDefect } from './gateway-defects.ts';
 import { findLostKeys } from './jwt-defects.ts';
 import {
+  activeClusters,
   counted,
   dumped,
   has,
@@ -26,7 +27,7 @@ const queries = {
   rejectedClusters: counted('cluster_manager.cds.update_rejected'),
   rejectedListeners: counted('listener_manager.lds.update_rejected'),
   draining: counted('listener_manager.total_(?:filter_chains|listeners)_draining'),
-  cluster: dumped('dynamic_active_clusters', 'cluster.name', ''),
+  cluster: activeClusters,
   listener: ['/listeners', /^(.{1,256}?)::/gm],
   route: dumped('dynamic_route_configs', 'route_config.name'),
   extension: dumped('ecds_filters', 'ecds_filter.name'),
@@ -48,7 +49,7 @@ const uses = {
   extension: [[listeners, nameField]],
 } as const satisfies Readonly<Record<string, readonly Query[]>>;
 
-/** What `findTrialDefect` reads of an old sidecar. Of a gateway it also reads the hosts. */
+/** What `findTrialDefect` reads of an old sidecar. It also reads `allocatedRoutes`, and for a gateway the hosts. */
 export const oldProxyPaths: readonly string[] = Object.values(queries).map(([path]) => path);
 
 /** A defect that the old proxy has too does not count, because it would stop every rollback. Rejects if the new proxy does not answer. */

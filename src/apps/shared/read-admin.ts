@@ -30,6 +30,8 @@ export const dumped = (resource: string, mask: string, filter = others): Query =
   nameField,
 ];
 
+export const activeClusters = dumped('dynamic_active_clusters', 'cluster.name', '');
+
 /** The ports of listeners for all addresses. */
 export const wildcardPorts: Query = ['/listeners', /^.{1,256}?::(?:0\.0\.0\.0|\[::\]):(\d{1,5})$/gm];
 
