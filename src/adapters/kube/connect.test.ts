@@ -104,8 +104,8 @@ test('requests and connections to pods go through HTTPS_PROXY', async (t) => {
   writeFileSync(kubeconfig, config({ server: 'https://0.0.0.0:1' }).exportConfig());
   const env = { HTTPS_PROXY: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
   const connection = await connect({ kubeconfig, env, nowMs: () => 0, log: () => {} });
-  const invalid = { kubeconfig, env: { HTTPS_PROXY: 'user:se/cret@proxy:1' }, nowMs: () => 0, log: () => {} };
-  await assert.rejects(connect(invalid), { message: /^HTTPS_PROXY .* is not the address of a proxy$/ });
+  const badProxy = { kubeconfig, env: { HTTPS_PROXY: 'user:se/cret@proxy:1' }, nowMs: () => 0, log: () => {} };
+  await assert.rejects(connect(badProxy), { message: /^HTTPS_PROXY .* is not the address of a proxy$/ });
   rmSync(folder, { recursive: true });
   await assert.rejects(connection.send({ method: 'GET', path: '/' }));
   await assert.rejects(connection.podHttp({ namespace: 'a', pod: 'b', port: 1, method: 'GET', path: '/' }));
