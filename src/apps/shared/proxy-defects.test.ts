@@ -132,6 +132,12 @@ test('a gateway may lose a host and its certificate on its way back if the user 
   assert.equal(await findDefect({ ...proxies, old, mayLoseHosts: true }), undefined);
 });
 
+test('a gateway may go back without a deleted Secret if the user allows it', async () => {
+  const proxies = { old: envoy({ active_secrets: named }), fresh: envoy({ warming_secrets: named }), isRescue: true };
+  assert.match((await findDefect(proxies)) ?? '', /lacks the secret/);
+  assert.equal(await findDefect({ ...proxies, mayLoseHosts: true }), undefined);
+});
+
 test('a sidecar must keep its certificates even if gateways may lose hosts', async () => {
   const answers = { '/listeners': 'virtualInbound::0.0.0.0:15006\n', active_secrets: named };
   const proxies = { old: envoy({ ...answers, certs: host }), fresh: envoy(answers), isRescue: true };

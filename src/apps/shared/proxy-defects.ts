@@ -136,12 +136,12 @@ async function findUnloaded({ old, fresh }: Proxies, kind: keyof typeof uses): P
 
 /** A gateway also gets ready without a certificate. Envoy lists a secret that it has rejected as active, but not among its certificates. */
 async function findUnusableSecret({ old, fresh, mayLoseHosts, areOfTwoPods }: Proxies): Promise<string | undefined> {
+  if (mayLoseHosts === true && !(await isSidecar(old))) return undefined;
   const secrets = new Set(await namesOf(old, queries.secret));
   for (const own of ['default', 'ROOTCA']) secrets.delete(own);
   const missing = await without(secrets, fresh, queries.secret);
   const unused = await without(missing, fresh, dumped('dynamic_warming_secrets', 'name'));
   if (secrets.size === 0 || missing.size > unused.size) return describe('secret', missing.difference(unused));
-  if (mayLoseHosts === true && !(await isSidecar(old))) return undefined;
   const hosts = await without(await namesOf(old, queries.host), fresh, queries.host);
   // The hosts of a secret that the new proxy does not need are missing too. Its listeners do not name these.
   const dropped = unused.size === 0 ? unused : await without(hosts, fresh, [listeners, /^ *"(.{1,256})",?$/gm]);
