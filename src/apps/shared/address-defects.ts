@@ -40,7 +40,7 @@ export async function findAddressDefect(proxies: Proxies, own: ReadAdmin): Promi
 /** On a machine both agents answer queries while both proxies run, and applications cache the answers. */
 export async function findMachineAddressDefect(proxies: Proxies): Promise<string | undefined> {
   const route = await findChangedRoute(proxies);
-  return route && `${describe(route, 'machine')}. If you have switched DNS capture on, restart the machine`;
+  return route && `${describe(route, 'machine')}. If you have switched DNS capture on or off, restart the machine`;
 }
 
 /** An allocated address with its port, and a cluster that its listener leads to. A VirtualService can route it to another host. */
@@ -56,14 +56,16 @@ async function findChangedRoute(proxies: Proxies): Promise<Route | undefined> {
   const [before, after] = await Promise.all([listenersOf(proxies.old), listenersOf(proxies.fresh)]);
   if (before.wildcards.size === 0) return undefined; // the old proxy has not answered
   const [added, removed] = [after.addresses.difference(before.addresses), before.addresses.difference(after.addresses)];
-  const routes = await readRoutes(proxies.fresh, added);
   const closed = portsOf(removed).union(before.wildcards.difference(after.wildcards));
   const successor = [...added].find((address) => closed.has(portOf(address)));
-  if (successor !== undefined) return routes.find(([address]) => address === successor) ?? [successor];
-  return (await findKnown(proxies.old, routes)) ?? (await findUnserved(proxies, removed));
+  if (successor === undefined)
+    return (await findKnown(proxies.old, await readRoutes(proxies.fresh, added))) ?? findUnserved(proxies, removed);
+  // Only the message needs the route, and a large dump can fail.
+  const [route] = await readRoutes(proxies.fresh, new Set([successor])).catch(() => []);
+  return route ?? [successor];
 }
 
-/** Without an address, a ServiceEntry shares the listener for all addresses. Another ServiceEntry can take that one away. */
+/** Without an address, a ServiceEntry shares the listener for all addresses. On a TCP port, that listener leads to only one of them. */
 async function findUnserved({ old, fresh }: Proxies, removed: ReadonlySet<string>): Promise<Route | undefined> {
   const routes = await readRoutes(old, removed);
   const wildcards = routesOf(String.raw`(0\.0\.0\.0|\[?::\]?)_(${[...portsOf(removed)].slice(0, maxPorts).join('|')})`);
@@ -80,7 +82,7 @@ async function findKnown(read: ReadAdmin, routes: readonly Route[]): Promise<Rou
   return routes.find(([, cluster = '']) => !unknown.has(cluster));
 }
 
-/** The pod is not trusted. Further ports count as not served. */
+/** The pod is not trusted. Further routes are not checked, and further ports count as not served. */
 const [maxRoutes, maxPorts] = [2000, 200];
 
 async function readRoutes(read: ReadAdmin, addresses: ReadonlySet<string>): Promise<readonly Route[]> {
@@ -98,8 +100,15 @@ async function readRoutes(read: ReadAdmin, addresses: ReadonlySet<string>): Prom
   return [...routes.values()];
 }
 
+/** Both sets come from one answer. If only one of two requests failed, all addresses would seem to have changed. */
 async function listenersOf(read: ReadAdmin) {
-  return { addresses: await namesOf(read, allocated), wildcards: await namesOf(read, wildcardPorts) };
+  const wildcards = new Set<string>();
+  const readBoth: ReadAdmin = (path, onLines) =>
+    read(path, (text) => {
+      for (const [, port = ''] of text.matchAll(wildcardPorts[1])) wildcards.add(port);
+      onLines(text);
+    });
+  return { addresses: await namesOf(readBoth, allocated), wildcards };
 }
 
 const portOf = (address: string): string => address.slice(address.lastIndexOf(':') + 1);

@@ -239,6 +239,21 @@ for (const [what, old, fresh, isLost] of [
       );
   });
 
+test('an unanswered request of the old proxy does not look like a changed address', async () => {
+  for (const unanswered of [1, 2, 3]) {
+    let count = 0;
+    const old: ReadAdmin = (path, onLines) =>
+      (path === '/listeners' && ++count === unanswered ? silent : withListeners(db))(path, onLines);
+    assert.equal(await findInPlaceDefect({ old, fresh: withListeners(db), isRescue: true }), undefined);
+  }
+});
+
+test('another address fails a trial even if the dump of the listeners takes too long', async () => {
+  const fresh: ReadAdmin = (path, onLines) => (path.includes('(240') ? silent : withListeners(db))(path, onLines);
+  const old = withListeners({ '240.240.9.9': 'db.test' });
+  assert.match((await findTrialDefect({ old, fresh })) ?? '', /240\.240\.0\.3:443;/);
+});
+
 test('a lost backend does not stop the way back of a gateway', async () => {
   assert.equal(await findInPlaceDefect({ old: envoy(withBackend), fresh: envoy({}), isRescue: true }), undefined);
 });

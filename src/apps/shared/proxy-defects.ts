@@ -1,7 +1,7 @@
 // Finds defects with which a new Envoy still gets ready, so that it does not replace a proxy that works.
 import { detachText } from '../../core/std/detach.ts';
 import { escapeControls } from '../../core/std/escape-controls.ts';
-import { findAddressDefect, findMachineAddressDefect } from './address-defects.ts';
+import { allocatedRoutes, findAddressDefect, findMachineAddressDefect } from './address-defects.ts';
 import { findGatewayDefect } from './gateway-defects.ts';
 import { findLostKeys } from './jwt-defects.ts';
 import {
@@ -49,8 +49,8 @@ const uses = {
   extension: [[listeners, nameField]],
 } as const satisfies Readonly<Record<string, readonly Query[]>>;
 
-/** What `findTrialDefect` reads of an old sidecar. It also reads `allocatedRoutes`, and for a gateway the hosts. */
-export const oldProxyPaths: readonly string[] = Object.values(queries).map(([path]) => path);
+/** What `findTrialDefect` reads of an old sidecar. For a gateway it also reads the hosts. */
+export const oldProxyPaths: readonly string[] = [...Object.values(queries), allocatedRoutes].map(([path]) => path);
 
 /** A defect that the old proxy has too does not count, because it would stop every rollback. Rejects if the new proxy does not answer. */
 export async function findDefect(proxies: Proxies): Promise<string | undefined> {

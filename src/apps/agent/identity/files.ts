@@ -10,7 +10,7 @@ import { readableCertificates } from '../grpc-tls.ts';
 import type { Context } from '../part.ts';
 
 export interface FileSecrets {
-  /** Undefined: a file is missing or cannot be used. `name` is that of the secret, if the paths are a part of it. */
+  /** Undefined: a file is missing or cannot be used. `name` is set for files that the mesh's configuration names. */
   readonly pair: (files: KeyPairFiles, name?: string) => Secret | undefined;
   readonly roots: (path: string, name?: string) => Secret | undefined;
   /** Stops watching the files of a secret. */
@@ -25,7 +25,7 @@ export interface FileWatchOptions extends Context {
 }
 
 const pollEveryMs = 1000;
-/** A poll blocks the agent, and a long path with many links takes a millisecond. More secrets than this take turns. */
+/** A poll blocks the agent, and a long path with many links takes a millisecond. Further secrets wait for a later poll. */
 const namedPerPoll = 50;
 /** Paths are untrusted, because any team's DestinationRule can name one. The limit is four times that of a Secret. */
 const maxBytes = 4 * 2 ** 20;

@@ -12,7 +12,7 @@ export async function recordOldProxy(host: Host, folders: Folders): Promise<void
   const old = findServing(host, folders);
   const [read, answers] = [old && readAdmin(host, old.slot), {}];
   const record = (path: string) => read?.(path, (text) => Object.assign(answers, { [path]: neededPart(path, text) }));
-  await Promise.allSettled([...oldProxyPaths, allocatedRoutes[0]].map(async (path) => await record(path)));
+  await Promise.allSettled(oldProxyPaths.map(async (path) => await record(path)));
   host.files.write(answersFile(folders), JSON.stringify(answers));
 }
 
