@@ -131,4 +131,6 @@ test('a sidecar needs endpoints only for a Service that the old one has called',
   await (await fetch(`http://127.0.0.1:${port}`)).text();
   assert.match((await findSidecarEndpointDefect({ old, fresh })) ?? '', /no endpoints for outbound\|80\|\|web\.team,/);
   assert.equal(await findSidecarEndpointDefect({ old, fresh: old }), undefined);
+  const { read: unaware } = await startEnvoy(t, '1.40.0');
+  assert.match((await findSidecarEndpointDefect({ old, fresh: unaware })) ?? '', /not know outbound\|80\|\|web\.team,/);
 });

@@ -1,7 +1,9 @@
-// Finds backends for which a new proxy has no endpoints, for example because its istiod cannot read another cluster.
+// Finds backends that a new proxy does not know or has no endpoints for, for example because its istiod cannot read another cluster.
 import { TransientError } from '../../core/std/errors.ts';
 import { escapeControls } from '../../core/std/escape-controls.ts';
 import {
+  activeClusters,
+  findLost,
   followedBy,
   isSidecar,
   namesAtOnce,
@@ -29,11 +31,19 @@ const clusterField = /^ *"cluster_name": "(.{1,256})",?$/gm;
 export async function findSidecarEndpointDefect(proxies: Proxies): Promise<string | undefined> {
   try {
     if (proxies.isRescue === true || !(await isSidecar(proxies.old))) return undefined;
-    return await findEndpointDefect(proxies, await namesOf(proxies.old, called));
+    const clusters = await namesOf(proxies.old, called);
+    return (await findUnknownService(proxies, clusters)) ?? (await findEndpointDefect(proxies, clusters));
   } catch (error) {
     if (error instanceof TransientError) return undefined;
     throw error;
   }
+}
+
+/** Envoy would pass its calls on without mutual TLS and without routes, or refuse them. A lost subset counts too. */
+async function findUnknownService(proxies: Proxies, clusters: ReadonlySet<string>): Promise<string | undefined> {
+  const name = await findLost(proxies, activeClusters, clusters);
+  if (name === undefined) return undefined;
+  return `the new proxy does not know ${escapeControls(name)}, which the old one has called; check the discoverySelectors of its istiod, and that it reaches all clusters. If the pod does not need that Service, restart the pod instead`;
 }
 
 /** Reports the first of these Envoy clusters that has a healthy endpoint only in the old proxy. */

@@ -1,7 +1,16 @@
 // Finds ports, hosts and backends that a new gateway lacks. It is ready without them, for example if its istiod does not see a Gateway.
 import { escapeControls } from '../../core/std/escape-controls.ts';
 import { findEndpointDefect } from './endpoint-defects.ts';
-import { isSidecar, namesOf, type Proxies, type Query, type ReadAdmin, wildcardPorts, without } from './read-admin.ts';
+import {
+  findLost,
+  isSidecar,
+  namesOf,
+  type Proxies,
+  type Query,
+  type ReadAdmin,
+  wildcardPorts,
+  without,
+} from './read-admin.ts';
 
 const routesPath = '/config_dump?resource=dynamic_route_configs';
 
@@ -19,8 +28,9 @@ const backendPattern = /^ *"(?:cluster|name)": "(outbound\|.{1,256})",?$/gm;
 const routedBackends: Query = [routesPath, backendPattern];
 const knownBackends: Query = ['/config_dump?resource=dynamic_active_clusters&mask=cluster.name', backendPattern];
 
-const ifDeleted =
-  '; if that port or host was deleted, restart the pod, or go back with `fairway move` (--back or a hold) and add --allow-config-loss';
+/** The end of a message about something that a gateway lacks on its way back. */
+export const ifDeleted =
+  '; if that was deleted, restart the pod, or go back with `fairway move` (--back or a hold) and add --allow-config-loss';
 
 /** Sidecars are not compared, because their listeners and hosts may differ. */
 export async function findGatewayDefect({ old, fresh, isRescue, mayLoseHosts }: Proxies): Promise<string | undefined> {
@@ -50,17 +60,6 @@ async function findBackendDefect(proxies: Proxies): Promise<string | undefined> 
   if (lost !== undefined)
     return `the new gateway sends no requests to ${escapeControls(lost)}, but the old one does; check that its istiod sees that Service and its routes, or try again if these have just changed`;
   return await findEndpointDefect(proxies, used);
-}
-
-/**
- * The first name that only the old proxy has.
- * @param names those to look for. Default: all that the old proxy has
- */
-async function findLost({ old, fresh }: Proxies, query: Query, names?: ReadonlySet<string>) {
-  const missing = await without(names ?? (await namesOf(old, query)), fresh, query);
-  // It may have been deleted, or have arrived, since the first request.
-  const [name] = await without(missing.difference(await without(missing, old, query)), fresh, query);
-  return name;
 }
 
 /** Passes only the items of the lists with this name. */

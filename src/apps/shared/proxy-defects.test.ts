@@ -134,7 +134,7 @@ test('a gateway may lose a host and its certificate on its way back if the user 
 
 test('a gateway may go back without a deleted Secret if the user allows it', async () => {
   const proxies = { old: envoy({ active_secrets: named }), fresh: envoy({ warming_secrets: named }), isRescue: true };
-  assert.match((await findDefect(proxies)) ?? '', /lacks the secret/);
+  assert.match((await findDefect(proxies)) ?? '', /lacks the secret .* --allow-config-loss$/);
   assert.equal(await findDefect({ ...proxies, mayLoseHosts: true }), undefined);
 });
 

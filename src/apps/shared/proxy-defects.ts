@@ -2,7 +2,7 @@
 import { detachText } from '../../core/std/detach.ts';
 import { escapeControls } from '../../core/std/escape-controls.ts';
 import { allocatedRoutes, findAddressDefect, findMachineAddressDefect } from './address-defects.ts';
-import { findGatewayDefect } from './gateway-defects.ts';
+import { findGatewayDefect, ifDeleted } from './gateway-defects.ts';
 import { findLostKeys } from './jwt-defects.ts';
 import {
   activeClusters,
@@ -98,7 +98,7 @@ async function findLostConfiguration(proxies: Proxies): Promise<string | undefin
     // Istio's statistics omit rejections of the other types.
     findUnloaded(proxies, 'route'),
     findUnloaded(proxies, 'extension'),
-    findUnusableSecret(proxies),
+    findSecretDefect(proxies),
     findGatewayDefect(proxies),
   );
 }
@@ -134,9 +134,14 @@ async function findUnloaded({ old, fresh }: Proxies, kind: keyof typeof uses): P
   return describe(kind, await without(missing.difference(unused), fresh, queries[kind]));
 }
 
+async function findSecretDefect(proxies: Proxies): Promise<string | undefined> {
+  const defect = await findUnusableSecret(proxies);
+  if (defect === undefined || proxies.isRescue !== true || (await isSidecar(proxies.old))) return defect;
+  return proxies.mayLoseHosts === true ? undefined : defect + ifDeleted;
+}
+
 /** A gateway also gets ready without a certificate. Envoy lists a secret that it has rejected as active, but not among its certificates. */
-async function findUnusableSecret({ old, fresh, mayLoseHosts, areOfTwoPods }: Proxies): Promise<string | undefined> {
-  if (mayLoseHosts === true && !(await isSidecar(old))) return undefined;
+async function findUnusableSecret({ old, fresh, areOfTwoPods }: Proxies): Promise<string | undefined> {
   const secrets = new Set(await namesOf(old, queries.secret));
   for (const own of ['default', 'ROOTCA']) secrets.delete(own);
   const missing = await without(secrets, fresh, queries.secret);

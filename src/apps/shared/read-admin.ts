@@ -70,6 +70,17 @@ export async function without(names: ReadonlySet<string>, read: ReadAdmin, query
   return left;
 }
 
+/**
+ * The first name that only the old proxy has.
+ * @param names those to look for. Default: all that the old proxy has
+ */
+export async function findLost({ old, fresh }: Proxies, query: Query, names?: ReadonlySet<string>) {
+  const missing = await without(names ?? (await namesOf(old, query)), fresh, query);
+  // It may have been deleted, or have arrived, since the first request.
+  const [name] = await without(missing.difference(await without(missing, old, query)), fresh, query);
+  return name;
+}
+
 /** Filters an answer. It keeps a line that matches `names` if `marker` comes before the next such line. `names` must match whole lines. */
 export function followedBy(read: ReadAdmin, names: RegExp, marker: RegExp): ReadAdmin {
   const either = new RegExp(`(${names.source})|${marker.source}`, 'gm');
