@@ -78,6 +78,10 @@ export async function readDeployRisks(cluster: Cluster, namespace: string, pod: 
   return (await readController(cluster, namespace, pod, (each) => deployRisks(pod, each, namespace))) ?? [];
 }
 
-function pinnedWarnings(pod: Pod, { image, revision }: PodMove['destination']): readonly Problem[] {
-  return pinnedImageOf(pod) === image ? pinnedProblems(image, revision) : [];
+function pinnedWarnings(pod: Pod, { image, revision, address }: PodMove['destination']): readonly Problem[] {
+  const ofImage = pinnedImageOf(pod) === image ? pinnedProblems(image, revision) : [];
+  if (pod.metadata.annotations?.['proxy.istio.io/config']?.includes(address) !== true) return ofImage;
+  const message = `its proxy uses the control plane ${JSON.stringify(address)} with every revision`;
+  const hint = 'remove discoveryAddress from the annotation proxy.istio.io/config of its template';
+  return [...ofImage, { code: 'proxy-pinned', severity: 'warning', message, hint }];
 }
