@@ -429,15 +429,11 @@ for (const [what, env, to, isOpen, expected] of [
     assert.match(JSON.stringify(await prepare(pod, to, { isBack: false, podHttp })), expected);
   });
 
-test('it is known before the move that the bridge stays in the only pod of a ServiceEntry', async () => {
+test('it is known before the move that the bridge stays in a pod of a ServiceEntry', async () => {
   const serviceentries = [{ metadata: { name: 'details' }, spec: { workloadSelector: { labels: { app: 'web' } } } }];
-  const warningsWith = async (...pods: readonly Pod[]): Promise<string> => {
-    const prepared = await prepare(old, 'b-2', { isBack: false, lists: { serviceentries, pods } });
-    assert.ok(prepared.kind === 'moves');
-    return prepared.warnings.map(({ code, message }) => `${code}: ${message}`).join();
-  };
-  assert.match(await warningsWith(old), /^bridge-stays: .*ServiceEntry details/);
-  assert.equal(await warningsWith(old, { ...old, metadata: { ...old.metadata, name: 'other' } }), '');
+  const prepared = await prepare(old, 'b-2', { isBack: false, lists: { serviceentries } });
+  assert.ok(prepared.kind === 'moves');
+  assert.match(JSON.stringify(prepared.warnings), /"bridge-stays".*ServiceEntry details/);
 });
 
 test('it is known before the move that the kubelet would delay the restart of the proxy', async () => {

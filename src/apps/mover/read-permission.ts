@@ -13,7 +13,7 @@ import { leanPod, leanService } from './lean-objects.ts';
 import { listAt } from './list-at.ts';
 import { readController } from './pod-controller.ts';
 import { readObstacle } from './restart-obstacles.ts';
-import { readEntries } from './service-entries.ts';
+import { readEntryObstacle } from './service-entries.ts';
 
 interface Request {
   readonly namespace: string;
@@ -29,14 +29,16 @@ export async function readPermission(
   pod: Pod,
   { namespace, restarting, nowMs, isRescue }: Request,
 ): Promise<{ readonly permission: RestartPermission; readonly services: readonly Service[] }> {
-  const obstacle = restartObstacle(pod, nowMs()) ?? (await readObstacle(cluster, namespace, pod));
+  const obstacle =
+    restartObstacle(pod, nowMs()) ??
+    (await readObstacle(cluster, namespace, pod)) ??
+    (await readEntryObstacle(cluster, namespace, pod));
   if (obstacle !== undefined) return { permission: { kind: 'never', because: obstacle }, services: [] };
-  const [pods, services, entries] = await Promise.all([
+  const [pods, services] = await Promise.all([
     listAt(cluster, `/api/v1/namespaces/${namespace}/pods`, leanPod),
     listAt(cluster, `/api/v1/namespaces/${namespace}/services`, leanService),
-    readEntries(cluster, namespace),
   ]);
-  const state = { pods, services, entries, restarting, nowMs: nowMs() };
+  const state = { pods, services, restarting, nowMs: nowMs() };
   const permission = restartPermission(pod, state);
   if (isRescue || !['now', 'publish'].includes(permission.kind) || !needsRollOutCheck(pod))
     return { permission, services };

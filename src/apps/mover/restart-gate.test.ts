@@ -162,15 +162,8 @@ const replica = (name: string, more: object = {}, of = pod): Pod => ({
   metadata: { ...pod.metadata, name, ...more },
 });
 for (const [what, entries, pods, expected] of [
-  ['two pods of a ServiceEntry', [entry], [pod, replica('web-2')], ['now', 'later']],
-  ['the only pod of a ServiceEntry', [entry], [pod], ['never']],
-  ['a pod of a ServiceEntry beside an unready one', [entry], [pod, replica('web-2', {}, unready)], ['later', 'now']],
-  [
-    'a subset of a ServiceEntry',
-    [entry],
-    [replica('web-2', { labels: { app: 'web', v: '2' } }), pod],
-    ['never', 'now'],
-  ],
+  ['two pods of a ServiceEntry', [entry], [pod, replica('web-2')], ['never', 'never']],
+  ['an unready pod of a ServiceEntry', [entry], [unready], ['now']],
   ['pods beside a ServiceEntry without a selector', [{ ...entry, spec: {} }], [pod, replica('web-2')], ['now', 'now']],
   ['a pod without the right to list ServiceEntries', undefined, [pod], ['now']],
   ['replicas without a Service', [], ['a', 'b'].map((name) => replica(name, { ownerReferences })), ['now', 'later']],

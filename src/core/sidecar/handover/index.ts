@@ -134,7 +134,7 @@ export {
 export { injectedLikeBridge, recordedDestination } from './recorded-move.ts';
 export { bridgeRefusal, busyBecause, moverRefusal, podRefusal, selectorRefusal, stayingRefusal } from './refusal.ts';
 export {
-  entriesOf,
+  entryObstacle,
   publishedForKey,
   type RestartPermission,
   restartedMetadata,

@@ -46,8 +46,14 @@ export function servicesOf(pod: Pod, services: readonly Service[]): readonly Ser
   return services.filter(({ spec }) => spec?.type !== 'ExternalName' && isSelected(pod, spec?.selector));
 }
 
-export function entriesOf(pod: Pod, entries: readonly ServiceEntry[]): readonly ServiceEntry[] {
-  return entries.filter(({ spec }) => isSelected(pod, spec?.workloadSelector?.labels));
+/**
+ * istiod removes the inbound filter chain of a ServiceEntry while its pod is not ready. The bridge would then cut the connections that it has accepted.
+ * @returns why the pod's own proxy must not restart; undefined if no ServiceEntry prevents it
+ */
+export function entryObstacle(pod: Pod, entries: readonly ServiceEntry[]): string | undefined {
+  const entry = isPodReady(pod) && entries.find(({ spec }) => isSelected(pod, spec?.workloadSelector?.labels));
+  if (!entry) return undefined;
+  return `a restart of its proxy would cut connections through ServiceEntry ${entry.metadata.name}`;
 }
 
 function isSelected({ metadata: { labels = {} } }: Pod, selector: Labels = {}): boolean {
@@ -59,44 +65,23 @@ export const restartingShare = 0.1;
 
 interface NamespaceState extends PodsState {
   readonly services: readonly Service[];
-  readonly entries?: readonly ServiceEntry[];
 }
 
 /** Each label of each selector is compared with each pod. More would block the moves of other namespaces for seconds. */
 const mostComparisons = 1_000_000;
 
-/** Few pods of a Service or a ServiceEntry restart their proxies at the same time. */
+/** Few pods of a Service restart their proxies at the same time. */
 export function restartPermission(pod: Pod, state: NamespaceState): RestartPermission {
-  const [own, entries] = [servicesOf(pod, state.services), entriesOf(pod, state.entries ?? [])];
-  const selectors = [
-    ...own.map(({ spec }) => spec?.selector),
-    ...entries.map(({ spec }) => spec?.workloadSelector?.labels),
-  ];
-  if (selectors.reduce((sum, each = {}) => sum + Object.keys(each).length, 0) * state.pods.length > mostComparisons)
-    return {
-      kind: 'never',
-      because: `its namespace has too many pods for the ${selectors.length} Services and ServiceEntries that select it`,
-    };
+  const own = servicesOf(pod, state.services);
+  const labels = own.reduce((sum, { spec }) => sum + Object.keys(spec?.selector ?? {}).length, 0);
+  if (labels * state.pods.length > mostComparisons)
+    return { kind: 'never', because: `its namespace has too many pods for the ${own.length} Services that select it` };
   const peers = peersOf(pod, state);
-  if (selectors.length === 0) return replicaPermission(pod, peers);
-  const permissions = [
-    ...own.map((service) => permissionOf(service, pod, peers)),
-    ...entries.map((entry) => entryPermission(entry, pod, peers)),
-  ];
+  if (own.length === 0) return replicaPermission(pod, peers);
+  const permissions = own.map((service) => permissionOf(service, pod, peers));
   const waiting = permissions.find(({ kind }) => kind !== 'now' && kind !== 'publish');
   const services = permissions.flatMap((each) => (each.kind === 'publish' ? each.services : []));
   return waiting ?? (services.length === 0 ? { kind: 'now' } : { kind: 'publish', services });
-}
-
-function entryPermission(entry: ServiceEntry, pod: Pod, peers: readonly Peer[]): RestartPermission {
-  if (!isPodReady(pod)) return { kind: 'now' };
-  const others = peers.filter((each) => isSelected(each.pod, entry.spec?.workloadSelector?.labels));
-  const { later, hasSubstitute } = turnAmong(others, (each) => each.hasSameLabels);
-  if (later !== undefined || hasSubstitute) return later ?? { kind: 'now' };
-  const other = others.find((each) => each.hasSameLabels)?.name;
-  const service = `ServiceEntry ${entry.metadata.name}`;
-  if (other !== undefined) return { kind: 'alone', service, other };
-  return { kind: 'never', because: `no other pod can take its requests to ${service}` };
 }
 
 /** Other objects can send requests to the ready pods of a workload, for example an InferencePool. */
