@@ -24,7 +24,7 @@ import { PodChanges } from './pod-changes.ts';
 import { PodClient } from './pod-client.ts';
 import { PodWatch } from './pod-watch.ts';
 import { quit } from './proxy-requests.ts';
-import type { Permission } from './restart-gate.ts';
+import { askForTurn, type Turn } from './restart-turn.ts';
 
 const pollMs = 500;
 
@@ -161,10 +161,10 @@ export class Handover {
     if (kind === 'failed' || kind === 'stopped') proven.forgetTrial(pod, this.#move);
   }
 
-  async #perform(step: Step, pod: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
+  async #perform(step: Step, observed: Pod, onStep: (step: Step) => void): Promise<Outcome | undefined> {
     if (step.kind === 'wait') return await pause(this.#context);
     if (step.kind === 'close' && step.proxy === proxyName) this.#context.proven.add(this.#move.destination);
-    const permission = step.kind === 'restart' ? await this.#askGate(pod) : undefined;
+    const { permission, pod = observed }: Partial<Turn> = step.kind === 'restart' ? await this.#askGate(observed) : {};
     if (permission?.kind === 'never') return { kind: 'stays', because: permission.because };
     // In a rescue, the other pod often does not start because of the revision that the workload leaves.
     if (permission?.kind === 'blocked')
@@ -185,13 +185,12 @@ export class Handover {
     return undefined;
   }
 
-  /** The pod must not stay on a bridge whose agent has failed, or may never get ready. */
-  async #askGate(pod: Pod): Promise<Permission> {
-    const permission = await this.#context.gate.enter(pod, this.#move.isRescue);
-    if (!('because' in permission)) return permission;
-    const agent = this.#watch.judgeAgent();
-    if (agent === 'unknown') return { kind: 'later', until: 'the agent of the new proxy is ready' };
-    return agent === 'works' ? permission : { kind: 'now' };
+  #askGate(pod: Pod): Promise<Turn> {
+    return askForTurn(pod, {
+      enter: (each) => this.#context.gate.enter(each, this.#move.isRescue),
+      announce: (each, isAnnounced) => this.#changes.announceRestart(each, isAnnounced),
+      judgeAgent: () => this.#watch.judgeAgent(),
+    });
   }
 }
 

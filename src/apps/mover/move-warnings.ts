@@ -10,6 +10,7 @@ import {
   type Pod,
   portRisks,
   type StuckPods,
+  sharedControlPlaneRisks,
   stayingBridge,
   stayingSettings,
   stuckObstacle,
@@ -63,6 +64,7 @@ async function readAll(cluster: Cluster, pod: Pod, move: PodMove, request: Reque
   const rollOut = await readRollOut(cluster, namespace, pod);
   const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs, rollOut }, obstacle);
   const settings = [
+    staying.length > 0 ? sharedControlPlaneRisks(pod, namespace, destination.address) : [],
     stayingSettings(pod, injected, namespace),
     uncountedRequests(pod, namespace),
     invalidLinger(pod, namespace),

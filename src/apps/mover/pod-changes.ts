@@ -1,12 +1,14 @@
 // The changes that a handover makes to its pod, and what it needs to undo them.
 import {
   adoptedMetadata,
+  announcement,
   bridgeFor,
   bridgeStatusOf,
   drainedMetadata,
   finishedMetadata,
   forbiddingMetadata,
   type HandoverFacts,
+  hasOtherLabels,
   isOriginal,
   isRestartPending,
   type Metadata,
@@ -18,6 +20,7 @@ import {
   recordedMetadata,
   recordOf,
   recoveringMetadata,
+  refreshKey,
   restartedMetadata,
   runningBridges,
   type Step,
@@ -42,6 +45,8 @@ export class PodChanges {
   #before: { readonly metadata: Metadata; readonly image: string | undefined } | undefined;
   /** The metadata of an earlier move that has left a bridge. */
   #earlier: Metadata | undefined;
+  #first: Pod['metadata'] | undefined;
+  #wasRelabelled = false;
 
   constructor(pod: PodClient, claim: Claim, move: PodMove, nowMs: () => number) {
     this.#pod = pod;
@@ -55,8 +60,10 @@ export class PodChanges {
     return this.#started;
   }
 
-  /** Call it before the first change. */
+  /** Call it with each observation, before any change. */
   remember(pod: Pod): void {
+    this.#first ??= pod.metadata;
+    this.#wasRelabelled ||= hasOtherLabels(this.#first, pod.metadata);
     this.#before ??= { metadata: presentMetadata(pod), image: proxyOf(pod)?.image };
   }
 
@@ -83,6 +90,15 @@ export class PodChanges {
         return await endProxy(this.#pod, pod, step.proxy, this.#countAttempt(step) < mostAttempts);
       default:
     }
+  }
+
+  /** Returns the changed pod. */
+  async announceRestart(pod: Pod, isAnnounced: boolean): Promise<Pod> {
+    if (recordOf(pod) === undefined) return pod;
+    const annotations = announcement(pod, isAnnounced ? this.#nowMs() : undefined);
+    await this.#claim.confirm(pod);
+    await this.#claim.write({ annotations });
+    return { ...pod, metadata: { ...pod.metadata, annotations: { ...pod.metadata.annotations, ...annotations } } };
   }
 
   async #retire(pod: Pod, kind: 'drain' | 'close', proxy: string): Promise<void> {
@@ -157,6 +173,8 @@ export class PodChanges {
 
   /** Returns whether the pod can go back. */
   async finish(pod: Pod): Promise<boolean> {
+    if (this.#wasRelabelled)
+      for (const value of ['true', null]) await this.#pod.patch({ metadata: { labels: { [refreshKey]: value } } });
     const metadata = finishedMetadata(pod, this.#move.destination);
     if (metadata !== undefined) await this.#claim.release(pod, metadata);
     return recordOf(pod) !== undefined && !isOriginal(recordOf(pod), this.#move.destination);

@@ -1,6 +1,7 @@
 // Reads what decides whether the proxy of a pod may restart now.
 import {
   availabilityWait,
+  hasRivals,
   needsRollOutCheck,
   type Pod,
   type RestartPermission,
@@ -39,7 +40,8 @@ export async function readPermission(
     listAt(cluster, `/api/v1/namespaces/${namespace}/services`, leanService),
   ]);
   const state = { pods, services, restarting, nowMs: nowMs() };
-  const permission = restartPermission(pod, state);
+  const found = restartPermission(pod, state);
+  const permission = found.kind === 'now' && hasRivals(pod, pods) ? ({ ...found, isContested: true } as const) : found;
   if (isRescue || !['now', 'publish'].includes(permission.kind) || !needsRollOutCheck(pod))
     return { permission, services };
   const wait = await readController(cluster, namespace, pod, (each) => availabilityWait(pod, each, state));

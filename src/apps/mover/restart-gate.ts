@@ -17,8 +17,8 @@ import { Publications, type RestoreOptions } from './publications.ts';
 import { readPermission } from './read-permission.ts';
 
 export type Permission =
-  | { readonly kind: 'now' }
-  | { readonly kind: 'later'; readonly until: string; readonly isLong?: true }
+  | Of<'now'>
+  | { readonly kind: 'later'; readonly until: string; readonly busy?: string; readonly isLong?: true }
   /** `blocked`: another pod prevents the restart, and would prevent those of the whole workload. */
   | { readonly kind: 'never' | 'blocked'; readonly because: string };
 

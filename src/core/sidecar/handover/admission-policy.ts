@@ -10,6 +10,7 @@ import {
 import { revisionKey } from '../../workload/index.ts';
 import { credentialPath, sparePaths, startKey, startValue, writtenPaths } from './bridge.ts';
 import { hasSameEnvironment, isControlPlane } from './bridge-environment.ts';
+import { refreshKey } from './label-changes.ts';
 import { bridgePrefix, proxyName } from './pod.ts';
 import { publishedAtKey } from './publication.ts';
 import { addressKey, recordKey } from './record.ts';
@@ -132,7 +133,7 @@ const address = (pod: string): string => `variables.${pod}.metadata.?annotations
 
 /** The API server itself does not let containers be added to a pod, or removed. */
 function podRules(isAllowedImage: string, otherKeys: MetadataKeys): PolicyRules {
-  const labels = [revisionKey, ...otherKeys.labels];
+  const labels = [revisionKey, refreshKey, ...otherKeys.labels];
   const annotations = [addressKey, recordKey, startKey, ...otherKeys.annotations];
   const hasAllowedImage = `(c.image == o.image || c.name == "${proxyName}" && ${isAllowedImage})`;
   const isUnchanged = `o.name == c.name && ${hasAllowedImage} && ${isSame('o', 'c', ['image'])}`;

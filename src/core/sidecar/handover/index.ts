@@ -53,6 +53,7 @@ export {
 } from './facts.ts';
 export { idleTunnels, tunnelQuery } from './idle-tunnels.ts';
 export { hasKubeletSeen, imageFacts } from './kubelet-lag.ts';
+export { hasOtherLabels, refreshKey, sharedControlPlaneRisks } from './label-changes.ts';
 export { hasApplicationFailed, hasApplicationSucceeded, isDisrupted, isProxyLeftOver } from './left-over.ts';
 export { invalidLinger, lingerMsOf } from './linger.ts';
 export { hasMemoryLimit, type MemoryUse, type PodMetrics, type Refusal, readProxySize } from './memory.ts';
@@ -80,6 +81,7 @@ export {
   rollOutOf,
 } from './outdated-template.ts';
 export { type Collectors, listenersQuery, readCollectors, withoutCollectors } from './own-streams.ts';
+export { hasRivals } from './peers.ts';
 export {
   bridgeStatusOf,
   bridgesOf,
@@ -134,6 +136,7 @@ export {
 export { injectedLikeBridge, recordedDestination } from './recorded-move.ts';
 export { bridgeRefusal, busyBecause, moverRefusal, podRefusal, selectorRefusal, stayingRefusal } from './refusal.ts';
 export {
+  announcement,
   entryObstacle,
   publishedForKey,
   type RestartPermission,

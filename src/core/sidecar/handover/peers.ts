@@ -1,6 +1,6 @@
 // What the restart of a pod's proxy depends on in the other pods of its namespace.
 import { parseTimestamp } from '../../std/rfc3339.ts';
-import { replacedKey, revisionKey, topologyKeys } from '../../workload/index.ts';
+import { moverKey, replacedKey, revisionKey, topologyKeys } from '../../workload/index.ts';
 import { hasEnded, isDeleted, isPodReady, type Pod, proxyName } from './pod.ts';
 import { isRestartPending, recordOf } from './record.ts';
 
@@ -56,9 +56,17 @@ const replicaKeys = [revisionKey, ...topologyKeys];
 /** A proxy needs less time than this to start. */
 const restartMs = 60_000;
 
-/** Whether another call, maybe of another machine, has restarted its proxy just now. During the proxy's preStop hook, the pod is still ready. */
+/** Whether another call may restart a proxy in the same moment. Only one mover runs, and it knows its own restarts. */
+export function hasRivals({ metadata }: Pod, pods: readonly Pod[]): boolean {
+  const isOfMover = (each: Pod['metadata']): boolean => each.annotations?.[moverKey] !== undefined;
+  const others = pods.filter((each) => each.metadata.name !== metadata.name && recordOf(each)?.call !== undefined);
+  return others.some((each) => !isOfMover(each.metadata) || !isOfMover(metadata));
+}
+
+/** Whether another call, maybe of another machine, restarts its proxy just now. During the proxy's preStop hook, the pod is still ready. */
 function isRestarting(pod: Pod, nowMs: number): boolean {
-  const last = recordOf(pod)?.restartedMs;
+  const { announcedMs, restartedMs: last } = recordOf(pod) ?? {};
+  if (announcedMs !== undefined && Math.abs(nowMs - announcedMs) < restartMs) return true;
   if (last === undefined) return false;
   const { terminationGracePeriodSeconds: graceSeconds = 30 } = pod.spec;
   const ageMs = Math.abs(nowMs - last);

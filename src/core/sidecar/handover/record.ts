@@ -28,6 +28,8 @@ export interface MoveRecord {
   readonly isRescue?: true;
   /** The ID of a container of the pod's own proxy that has been drained. It has to restart before it is used again. */
   readonly drained?: string;
+  /** When a call announced that it is about to restart the pod's own proxy. Other calls then wait. */
+  readonly announcedMs?: number;
   /** When a handover last restarted the pod's own proxy. It is removed when the next container is drained. */
   readonly restartedMs?: number;
 }
@@ -42,13 +44,14 @@ export function recordOf({ metadata }: Annotated): MoveRecord | undefined {
   const from = originIn(objectAt(data, 'from'));
   const [revision, image] = [textAt(data, 'revision'), textAt(data, 'image')];
   if (revision === undefined || image === undefined || from === undefined) return undefined;
-  const { restartedMs } = data;
+  const { announcedMs, restartedMs } = data;
   return {
     revision,
     image,
     from,
     ...withoutUndefined({ call: textAt(data, 'call'), drained: textAt(data, 'drained'), previous: previousIn(data) }),
     ...(data['isRescue'] === true ? { isRescue: true } : {}),
+    ...(typeof announcedMs === 'number' ? { announcedMs } : {}),
     ...(typeof restartedMs === 'number' ? { restartedMs } : {}),
   };
 }

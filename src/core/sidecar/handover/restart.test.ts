@@ -18,17 +18,15 @@ test('the record of another pod is read once for all Services', () => {
   assert.equal(reads, 40);
 });
 
-for (const [services, entries, expected] of [
-  [50, 50, 'now'],
-  [101, 0, 'never'],
-  [0, 101, 'never'],
+for (const [services, expected] of [
+  [100, 'now'],
+  [101, 'never'],
 ] as const)
-  test(`a pod with ${services} Services and ${entries} ServiceEntries among 5,000 pods may restart: ${expected}`, () => {
+  test(`a pod with ${services} Services among 5,000 pods may restart: ${expected}`, () => {
     const permission = restartPermission(pod, {
       ...state,
       pods: many(5000, (name) => ({ ...pod, metadata: { name, labels } })),
       services: servicesFor(services),
-      entries: many(entries, (name) => ({ metadata: { name }, spec: { workloadSelector: { labels } } })),
     });
     assert.equal(permission.kind, expected);
   });

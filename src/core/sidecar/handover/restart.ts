@@ -32,7 +32,8 @@ export interface ServiceEntry {
 }
 
 export type RestartPermission =
-  | { readonly kind: 'now' }
+  /** `isContested`: see `hasRivals`. */
+  | { readonly kind: 'now'; readonly isContested?: true }
   /** `busy` is a pod whose proxy restarts. With `untilMs`, it is unavailable at least until then. */
   | { readonly kind: 'later'; readonly until: string; readonly busy: string; readonly untilMs?: number }
   /** No other pod can take the pod's requests, and `service` (kind and name) cannot publish it while `other` starts, ends or moves. */
@@ -150,11 +151,16 @@ function getsSameRequests(other: Peer, pod: Pod, { metadata, spec }: Service): b
   return other.hasSameLabels;
 }
 
+/** The annotation with which a call announces the restart of the pod's own proxy. Without a time, it withdraws the announcement. */
+export function announcement(pod: Pod, announcedMs: number | undefined): Readonly<Record<string, string>> {
+  return { [recordKey]: JSON.stringify({ ...recordOf(pod), announcedMs }) };
+}
+
 /** Records that a handover restarts the pod's own proxy now. */
 export function restartedMetadata(pod: Pod, nowMs: number): object {
   const { previous, ...before } = recordOf(pod) ?? {};
   // A later call compares images to find out whether the proxy has restarted. With equal images, only a missing `previous` shows that.
   const isKept = previous?.image !== recordOf(pod)?.image;
-  const record = { ...before, ...(isKept && { previous }), restartedMs: nowMs };
+  const record = { ...before, ...(isKept && { previous }), announcedMs: undefined, restartedMs: nowMs };
   return { annotations: { [recordKey]: JSON.stringify(record), [startKey]: null } };
 }
