@@ -13,5 +13,6 @@ for (const [webhook, hint] of [
 
 test('a mover that lacks a right needs its manifests again', () => {
   const because = 'replicasets.apps "web" is forbidden: User "system:serviceaccount:a:fairway-mover" cannot get it';
-  assert.match(withWayOut(because).because, /apply the mover's manifests again/);
+  const denied = "ValidatingAdmissionPolicy 'fairway-mover' with binding 'fairway-mover' denied request: no";
+  for (const each of [because, denied]) assert.match(withWayOut(each).because, /apply the mover's manifests again/);
 });

@@ -15,7 +15,9 @@ export function withWayOut(because: string): Refusal {
       because,
       hint: 'correct this in the workload, and deploy. Do not restart the pod before: the injector would reject its successor',
     };
-  if (/User "system:serviceaccount:[^":]*:fairway-mover" cannot/.test(because))
+  if (
+    /User "system:serviceaccount:[^":]*:fairway-mover" cannot|ValidatingAdmissionPolicy 'fairway-mover'/.test(because)
+  )
     return {
       // If two ways are refused, only the hint of the first one is shown.
       because: `${because} (the rights depend on fairway.yml, so apply the mover's manifests again)`,
