@@ -62,7 +62,8 @@ if [ "${PROXY_TRIAL:-false}" != false ] && [ -d "${OUTPUT_CERTS:-}" ]; then (
 ); fi
 
 # Envoy opens /dev/stdout for access logs. It cannot open the journal's socket, or a pipe of root, so it gets a pipe of its own.
-mkfifo -m 600 output
+# It must not read that pipe: any team can name it as `caCrl` in a DestinationRule, and Envoy would then wait forever.
+mkfifo -m 200 output
 { cat || exec cat > /dev/null; } < output &
 exec > output 2>&1
 

@@ -19,7 +19,7 @@ test('a rejection that the old proxy has had too counts only if the new one stay
 
 for (const [what, wasAlive, expected] of [
   ['is repeated for 75 s if that proxy has answered before the trial', true, [8, 80_000]],
-  ['passes without a repeat if that proxy was silent before the trial too', false, [1, 60_000]],
+  ['passes without a repeat if that proxy was silent before the trial too', false, [1, 10_000]],
 ] as const)
   test(`a comparison with an old proxy that does not answer ${what}`, async () => {
     const host = fakeHost();

@@ -34,9 +34,9 @@ async function compare({ old, fresh }: Proxies, { waitedMs, wasOldAlive }: Joini
     // Each further request could take 10 s.
     if (hasSkipped) return;
     await old(path, onLines).catch(() => {
-      hasSkipped = mayBeBusy;
+      hasSkipped = true;
     });
   };
   const defect = await findSameHostDefect({ old: watched, fresh });
-  return defect ?? (hasSkipped && waitedMs() < lastRepeatMs ? null : undefined);
+  return defect ?? (hasSkipped && mayBeBusy && waitedMs() < lastRepeatMs ? null : undefined);
 }
