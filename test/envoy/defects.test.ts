@@ -1,7 +1,7 @@
 // The answers of a real Envoy show which part of its configuration it has rejected.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { findSidecarEndpointDefect } from '../../src/apps/shared/endpoint-defects.ts';
+import { findCalledServiceDefect } from '../../src/apps/shared/endpoint-defects.ts';
 import { findDefect, type ReadAdmin } from '../../src/apps/shared/proxy-defects.ts';
 import { encode } from '../../src/core/formats/wire/index.ts';
 import {
@@ -127,10 +127,10 @@ test('a sidecar needs endpoints only for a Service that the old one has called',
   ];
   const { read: old } = await startEnvoy(t, '1.36.4', ...sidecar(port, [backendPort]));
   const { read: fresh } = await startEnvoy(t, '1.40.0', ...sidecar(otherPort, []));
-  assert.equal(await findSidecarEndpointDefect({ old, fresh }), undefined);
+  assert.equal(await findCalledServiceDefect({ old, fresh }), undefined);
   await (await fetch(`http://127.0.0.1:${port}`)).text();
-  assert.match((await findSidecarEndpointDefect({ old, fresh })) ?? '', /no endpoints for outbound\|80\|\|web\.team,/);
-  assert.equal(await findSidecarEndpointDefect({ old, fresh: old }), undefined);
+  assert.match((await findCalledServiceDefect({ old, fresh })) ?? '', /no endpoints for outbound\|80\|\|web\.team,/);
+  assert.equal(await findCalledServiceDefect({ old, fresh: old }), undefined);
   const { read: unaware } = await startEnvoy(t, '1.40.0');
-  assert.match((await findSidecarEndpointDefect({ old, fresh: unaware })) ?? '', /not know outbound\|80\|\|web\.team,/);
+  assert.match((await findCalledServiceDefect({ old, fresh: unaware })) ?? '', /not know outbound\|80\|\|web\.team,/);
 });

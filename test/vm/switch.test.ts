@@ -24,7 +24,6 @@ test('five machines with different versions of Envoy upgrade, go back and reject
   const client = await site.startClient(200);
   await changeAll(machines, ['1-26-0']);
   for (const machine of machines) assertSettings(machine, '1.26.0');
-  machines.forEach(assertCannotReadLog);
   for (const [i, rules] of readRules().entries()) {
     const added = rules.filter((rule) => !oldRules[i]?.includes(rule));
     assert.match(added.join('\n'), /^nat .*--dport 8081 -j RETURN$[^]*^mangle .*INVALID/m);
@@ -55,13 +54,13 @@ function assertSettings(machine: Machine, version: string): void {
   const { output } = machine.inside.run('curl', '-sS', '--noproxy', '*', url);
   assert.ok(readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0').includes(`ISTIO_META_ISTIO_VERSION=${version}`));
   assert.match(output, /"drain_time": "45s"/);
+  assertCannotReadLog(`/proc/${pid}/fd/1`);
 }
 
 /** A DestinationRule can name the pipe of the log as a file, and Envoy would hang while it reads that. */
-function assertCannotReadLog(machine: Machine): void {
-  const { pid } = machine.status().proxies[0] ?? {};
-  const { uid, gid } = statSync(`/proc/${pid}/fd/1`);
-  const may = (access: string) => spawnSync('test', [access, `/proc/${pid}/fd/1`], { uid, gid }).status === 0;
+function assertCannotReadLog(path: string): void {
+  const { uid, gid } = statSync(path);
+  const may = (access: string) => spawnSync('test', [access, path], { uid, gid }).status === 0;
   assert.deepEqual([may('-w'), may('-r')], [true, false]);
 }
 

@@ -2,7 +2,7 @@
 import { type ProxyFacts, proxyName } from '../../core/sidecar/handover/index.ts';
 import { isUnanswered, TransientError } from '../../core/std/errors.ts';
 import type { Labels } from '../../core/workload/index.ts';
-import { findSidecarEndpointDefect } from '../shared/endpoint-defects.ts';
+import { findCalledServiceDefect } from '../shared/endpoint-defects.ts';
 import { findDefect, findInPlaceDefect, findMissingTunnel, type ReadAdmin } from '../shared/proxy-defects.ts';
 import type { Proxies } from '../shared/read-admin.ts';
 import type { DefectKind, MoveContext } from './move-context.ts';
@@ -72,7 +72,7 @@ export class DefectCheck {
     if (defect !== undefined || this.#move.isRescue === true) return defect;
     // This check can be slow, so it comes last. The pod's own proxy has the istiod of its bridge, and does not need it.
     if (error === undefined)
-      return name === proxyName ? undefined : this.#report(await findSidecarEndpointDefect(proxies), 'configuration');
+      return name === proxyName ? undefined : this.#report(await findCalledServiceDefect(proxies), 'configuration');
     const attempts = (this.#attempts.get(name) ?? 0) + 1;
     this.#attempts.set(name, attempts);
     if (attempts < mostAttempts) throw error;

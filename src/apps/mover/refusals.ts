@@ -3,6 +3,10 @@ import { describeHold, type Hold, releaseCommand } from '../../core/rollout/hold
 import { unreachedHint } from '../../core/rollout/reach/index.ts';
 import type { Refusal } from '../../core/sidecar/handover/index.ts';
 
+/** The mover's role lacks a right, or its own policy rejects a request. */
+const deniedToMover =
+  /User "system:serviceaccount:[^":]*:fairway-mover" cannot|ValidatingAdmissionPolicy 'fairway-mover'/;
+
 /** Adds a hint to the API server's reason for rejecting a dry run. Quotas count new pods of dry runs too. */
 export function withWayOut(because: string): Refusal {
   if (/^Pod "[^"]*" is invalid/.test(because))
@@ -15,9 +19,7 @@ export function withWayOut(because: string): Refusal {
       because,
       hint: 'correct this in the workload, and deploy. Do not restart the pod before: the injector would reject its successor',
     };
-  if (
-    /User "system:serviceaccount:[^":]*:fairway-mover" cannot|ValidatingAdmissionPolicy 'fairway-mover'/.test(because)
-  )
+  if (deniedToMover.test(because))
     return {
       // If two ways are refused, only the hint of the first one is shown.
       because: `${because} (the rights depend on fairway.yml, so apply the mover's manifests again)`,

@@ -1,7 +1,7 @@
 // Compares the proxies of new pods with that of the pod that they replace, because an Envoy can be ready although it has rejected its routes.
 import { type Pod, proxyName } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
-import { findSidecarEndpointDefect } from '../shared/endpoint-defects.ts';
+import { findCalledServiceDefect } from '../shared/endpoint-defects.ts';
 import { findDefect, type ReadAdmin } from '../shared/proxy-defects.ts';
 import type { Proxies } from '../shared/read-admin.ts';
 import { readAdminOf, recordUnanswered } from './defect-check.ts';
@@ -42,7 +42,7 @@ export class SuccessorCheck {
       const errors: TransientError[] = [];
       const proxies = { old: this.#admin(reference), fresh: this.#admin(pod), isRescue, areOfTwoPods: true };
       const old = recordUnanswered(proxies.old, errors);
-      const defect = (await findDefect({ ...proxies, old })) ?? (await findSidecarEndpointDefect(proxies));
+      const defect = (await findDefect({ ...proxies, old })) ?? (await findCalledServiceDefect(proxies));
       if (defect === undefined && errors[0] !== undefined && isRescue !== true) throw errors[0];
       // A rescue does not wait for the old proxy.
       if (errors[0] === undefined) this.#errors.delete(pod.name);

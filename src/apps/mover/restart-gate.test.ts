@@ -163,6 +163,12 @@ const replica = (name: string, more: object = {}, of = pod): Pod => ({
 });
 for (const [what, entries, pods, expected] of [
   ['two pods of a ServiceEntry', [entry], [pod, replica('web-2')], ['never', 'never']],
+  [
+    'a pod that a ServiceEntry selects by a label of istiod',
+    [{ ...entry, spec: { workloadSelector: { labels: { app: 'web', 'topology.istio.io/cluster': 'eu' } } } }],
+    [pod],
+    ['never'],
+  ],
   ['an unready pod of a ServiceEntry', [entry], [unready], ['now']],
   ['pods beside a ServiceEntry without a selector', [{ ...entry, spec: {} }], [pod, replica('web-2')], ['now', 'now']],
   ['a pod without the right to list ServiceEntries', undefined, [pod], ['now']],

@@ -5,7 +5,6 @@ import {
   activeClusters,
   findLost,
   followedBy,
-  isSidecar,
   namesAtOnce,
   namesOf,
   onlyNames,
@@ -25,12 +24,12 @@ const called: Query = ['/clusters', /^(outbound\|[^:\n]{1,256})::.{1,256}::cx_to
 const clusterField = /^ *"cluster_name": "(.{1,256})",?$/gm;
 
 /**
- * Checks only the Services that the old sidecar has called, because a sidecar can know all Services of the mesh.
+ * Checks only the Services that the old proxy has called, because it can know all Services of the mesh. That includes a gateway's external authorization.
  * In a large mesh Envoy may not answer in time. The check is then skipped, so that it does not stop every move.
  */
-export async function findSidecarEndpointDefect(proxies: Proxies): Promise<string | undefined> {
+export async function findCalledServiceDefect(proxies: Proxies): Promise<string | undefined> {
   try {
-    if (proxies.isRescue === true || !(await isSidecar(proxies.old))) return undefined;
+    if (proxies.isRescue === true) return undefined;
     const clusters = await namesOf(proxies.old, called);
     return (await findUnknownService(proxies, clusters)) ?? (await findEndpointDefect(proxies, clusters));
   } catch (error) {

@@ -15,13 +15,25 @@ export const injectedKeys: readonly string[] = [
 const ofCluster =
   /^(?:(?:statefulset|apps|batch|topology)\.kubernetes\.io\/|(?:rollouts-)?pod-template-hash$|controller-revision-hash$|job-name$)/;
 
+/** istiod adds these before it compares a selector of Istio's. The pod itself does not get them. */
+const ofIstiod =
+  /^(?:topology\.istio\.io\/(?:cluster|network|subzone)|topology\.kubernetes\.io\/(?:region|zone)|kubernetes\.io\/hostname)$/;
+
 export function isAddedLabel(key: string): boolean {
-  return injectedKeys.includes(key) || ofCluster.test(key);
+  return injectedKeys.includes(key) || ofCluster.test(key) || ofIstiod.test(key);
 }
 
 /** The selector without conditions for such labels, unless the template has them. Their values are unknown, so they are assumed to match. */
-export function forTemplate({ matchLabels = {}, matchExpressions = [] }: Selector, template: Labels): Selector {
-  const isKnown = (key: string): boolean => Object.hasOwn(template, key) || !isAddedLabel(key);
+export function forTemplate(selector: Selector, template: Labels): Selector {
+  return onlyKnown(selector, (key) => Object.hasOwn(template, key) || !isAddedLabel(key));
+}
+
+/** As `forTemplate`, for a running pod. It lacks only the labels of istiod. */
+export function forPod(selector: Selector, labels: Labels): Selector {
+  return onlyKnown(selector, (key) => Object.hasOwn(labels, key) || !ofIstiod.test(key));
+}
+
+function onlyKnown({ matchLabels = {}, matchExpressions = [] }: Selector, isKnown: (key: string) => boolean): Selector {
   return {
     matchLabels: objectOf(Object.entries(matchLabels).filter(([key]) => isKnown(key))),
     matchExpressions: matchExpressions.filter(({ key }) => isKnown(key)),

@@ -1,6 +1,6 @@
 // Public API of workload: the decisions about workloads that every command shares.
 
-export { forTemplate, haveSameOwnLabels, injectedKeys, isAddedLabel, serviceMatch } from './added-labels.ts';
+export { forPod, forTemplate, haveSameOwnLabels, injectedKeys, isAddedLabel, serviceMatch } from './added-labels.ts';
 export {
   agentName,
   hasFairwayAgent,

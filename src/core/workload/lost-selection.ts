@@ -1,5 +1,5 @@
 // Which objects lose pods that get another revision: a Service its endpoints, Istio's configuration its proxies.
-import { forTemplate, isAddedLabel, withoutLaterLabels } from './added-labels.ts';
+import { forPod, forTemplate, isAddedLabel, withoutLaterLabels } from './added-labels.ts';
 import { boundPath } from './bound-config.ts';
 import { controlPlaneNamespace, type Labels, revisionKey } from './labels.ts';
 import { replacementTest } from './replacements.ts';
@@ -120,7 +120,7 @@ function gains({ kind, selector }: Selecting, pods: ChangedPods): boolean {
 }
 
 function applicable(selector: Selector, { before, areComplete }: ChangedPods): Selector {
-  return areComplete === true ? selector : forTemplate(selector, before);
+  return (areComplete === true ? forPod : forTemplate)(selector, before);
 }
 
 function withoutRevision({ matchLabels = {}, matchExpressions = [] }: Selector): Selector {

@@ -1,6 +1,6 @@
 // Whether the pod's own proxy may restart while a bridge serves the pod. The pod is not ready for about a second then.
 
-import { controllerKey, type Labels, selects } from '../../workload/index.ts';
+import { controllerKey, forPod, type Labels, selects } from '../../workload/index.ts';
 import { startKey } from './bridge.ts';
 import { type Peer, type PodsState, peersOf } from './peers.ts';
 import { isPodReady, type Pod } from './pod.ts';
@@ -52,7 +52,10 @@ export function servicesOf(pod: Pod, services: readonly Service[]): readonly Ser
  * @returns why the pod's own proxy must not restart; undefined if no ServiceEntry prevents it
  */
 export function entryObstacle(pod: Pod, entries: readonly ServiceEntry[]): string | undefined {
-  const entry = isPodReady(pod) && entries.find(({ spec }) => isSelected(pod, spec?.workloadSelector?.labels));
+  const { labels = {} } = pod.metadata;
+  const maySelect = (matchLabels: Labels = {}): boolean =>
+    Object.keys(matchLabels).length > 0 && selects(forPod({ matchLabels }, labels), labels);
+  const entry = isPodReady(pod) && entries.find(({ spec }) => maySelect(spec?.workloadSelector?.labels));
   if (!entry) return undefined;
   return `a restart of its proxy would cut connections through ServiceEntry ${entry.metadata.name}`;
 }

@@ -17,14 +17,15 @@ interface Case {
   /** The sidecars that have the Service. Default: both */
   readonly knownTo?: 'old' | 'neither';
   readonly isRescue?: boolean;
+  readonly isGateway?: boolean;
 }
 
 /** Only the old sidecar has an endpoint. */
-function answer(path: string, isOld: boolean, { connections, knownTo }: Case): Promise<string> {
+function answer(path: string, isOld: boolean, { connections, knownTo, isGateway }: Case): Promise<string> {
   const isKnown = knownTo === undefined || (knownTo === 'old' && isOld);
   if (path === '/clusters' && connections === undefined) return Promise.reject(new TransientError('timed out'));
   const answers = {
-    '/listeners': 'virtualInbound::0.0.0.0:15006\n',
+    '/listeners': isGateway === true ? '' : 'virtualInbound::0.0.0.0:15006\n',
     '/clusters': `${name}::10.0.0.1:80::cx_total::${connections}\n`,
     eds_cluster_config: isKnown ? `  "service_name": "${name}"\n` : '',
     'cluster.name': isKnown ? `  "name": "${name}"\n` : '',
@@ -39,6 +40,7 @@ const cases: readonly (readonly [what: string, Case, expected: RegExp])[] = [
   ['a Service that was never called needs no endpoints', { connections: 0 }, /^none$/],
   ['a list of endpoints that does not arrive does not stop an upgrade', {}, /^none$/],
   ['a called Service that is unknown stops an upgrade', { connections: 1, knownTo: 'old' }, /not know .*web\.team,/],
+  ['a gateway needs a called Service without a route', { connections: 1, knownTo: 'old', isGateway: true }, /not know/],
   ['a Service that was never called may be unknown', { connections: 0, knownTo: 'old' }, /^none$/],
   ['a Service that has just been deleted may be unknown', { connections: 1, knownTo: 'neither' }, /^none$/],
 ];
