@@ -95,6 +95,26 @@ async function codesAndPaths(own: Readonly<Record<string, readonly object[]>>) {
   return (await readHoldProblems({ send: answer } as Cluster, held)).map(({ code, path }) => [code, path]);
 }
 
+for (const [present, expected] of [
+  ['1-24-6', ['hold-upgrades']],
+  ['1-25-2', []],
+  ['1-26-0', []],
+  ['canary', []],
+] as const)
+  test(`a hold on 1-25-2 ${expected.length > 0 ? 'warns' : 'does not warn'} that it upgrades a pod of ${present}`, async () => {
+    const cluster = listServer({ pods: [injectedPod(present)] }) as Cluster;
+    const problems = await readHoldProblems(cluster, {
+      namespace: 'shop',
+      revision: '1-25-2',
+      untilMs: 1,
+      because: '',
+    });
+    assert.deepEqual(
+      problems.map(({ code }) => code),
+      expected,
+    );
+  });
+
 test('a hold warns of a workload whose own selector keeps its pods on their revision', async () => {
   const labels = { 'istio.io/rev': 'b-2' };
   const pod = injectedPod('b-2');

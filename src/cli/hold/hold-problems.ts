@@ -2,6 +2,7 @@
 import { lostObjects } from '../../apps/mover/lost-objects.ts';
 import { readDeployRisks } from '../../apps/mover/move-warnings.ts';
 import type { Hold } from '../../core/rollout/hold/index.ts';
+import { isLowerVersion } from '../../core/rollout/plan/index.ts';
 import { gatewayOutage, isWatchedKind } from '../../core/rollout/reach/index.ts';
 import { isPodReady, type Pod } from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
@@ -50,7 +51,17 @@ export async function readHoldProblems(cluster: Cluster, hold: Hold): Promise<re
   const lost = await readLostObjects(cluster, pods, hold);
   const oneOfEach = new Map(pods.filter(isPodReady).map((pod) => [controllerKey(pod.metadata), pod]));
   const deploys = await mapConcurrently([...oneOfEach.values()], (pod) => readDeployRisks(cluster, namespace, pod));
-  return [...lost, ...serviceProblems(lost, hold), ...ignoring, ...deploys.flat()];
+  return [...upgradeProblems(pods, hold), ...lost, ...serviceProblems(lost, hold), ...ignoring, ...deploys.flat()];
+}
+
+/** A hold must be able to undo any change, so its moves skip checks also if its revision is newer. */
+function upgradeProblems(pods: readonly Pod[], { namespace, revision }: Hold): readonly Problem[] {
+  const present = new Set(pods.flatMap(({ metadata }) => proxyRevision(metadata) ?? []));
+  const older = [...present].filter((each) => isLowerVersion(each, revision, undefined));
+  if (older.length === 0) return [];
+  const message = `the hold upgrades pods from ${listNames(older)} without the checks of an upgrade, so they can lose calls if the istiod of ${revision} does not know their Services`;
+  const hint = 'unless this is urgent, release the hold now, and upgrade with rollouts.yml';
+  return [{ code: 'hold-upgrades', severity: 'warning', path: namespace, message, hint }];
 }
 
 /** Krispr keeps the label of pods that a Service selects by it. */
