@@ -1,6 +1,6 @@
 module fairway.test/gotemplate
 
-go 1.24
+go 1.27.0
 
 require (
 	github.com/Masterminds/sprig/v3 v3.3.0

@@ -1,6 +1,6 @@
 module fairway.test/rig/etcd
 
-go 1.26.8
+go 1.27.0
 
 tool go.etcd.io/etcd/server/v3
 

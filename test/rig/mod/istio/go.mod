@@ -1,6 +1,6 @@
 module fairway.test/rig/istio
 
-go 1.26.0
+go 1.27.0
 
 require istio.io/istio v0.0.0-20260827124520-eed52ebb66ad // indirect
 

@@ -1,6 +1,6 @@
 module fairway.test/rig/runc
 
-go 1.26.8
+go 1.27.0
 
 tool github.com/opencontainers/runc
 
