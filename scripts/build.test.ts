@@ -100,10 +100,10 @@ describe('the built command', () => {
 
   test('a Node that is too old is reported first', () => {
     const older =
-      'data:text/javascript,Object.defineProperty(process,"versions",{value:{...process.versions,node:"20.20.2"}})';
+      'data:text/javascript,Object.defineProperty(process,"versions",{value:{...process.versions,node:"24.21.0"}})';
     const { status, stdout, stderr } = run(['--import', older, join(folder, 'dist/fairway.js'), 'plan']);
     assert.deepEqual([status, stdout], [69, '']);
-    assert.match(stderr, /^error: fairway needs Node 22\.18 or newer, but this is 20\.20\.2\n {2}hint: /);
+    assert.match(stderr, /^error: fairway needs Node 26 or newer, but this is 24\.21\.0\n {2}hint: /);
   });
 
   test('can send requests to a cluster', () => {

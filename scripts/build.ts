@@ -4,15 +4,14 @@ import { chmodSync, existsSync, globSync, readdirSync, readFileSync, rmSync, wri
 import { basename, join, resolve } from 'node:path';
 import { build, type Plugin, transformSync } from 'esbuild';
 import * as jsYaml from 'js-yaml';
+import packageJson from '../package.json' with { type: 'json' };
 
-const [, major, minor] = /^>=(\d+)\.(\d+)$/.exec(JSON.parse(readFileSync('package.json', 'utf8')).engines.node) ?? [];
-const minNode = `${major}.${minor}`;
+const minNode = packageJson.engines.node.replace('>=', '');
 
 /** The beginning of the entry. Checks Node's version first, because an older Node would fail later with an unclear message. */
 const versionCheck = `{
   const { node } = globalThis.process.versions;
-  const [major, minor] = node.split('.').map(Number);
-  if (major < ${major} || (major === ${major} && minor < ${minor})) {
+  if (parseInt(node, 10) < ${minNode}) {
     console.error('error: fairway needs Node ${minNode} or newer, but this is ' + node + '\\n  hint: put a newer Node first in PATH');
     globalThis.process.exit(69);
   }

@@ -20,12 +20,6 @@ import { run } from './run.ts';
 import { removeWindowsSignature, signAdHoc } from './signatures.ts';
 import { writeTarGz } from './tar.ts';
 
-/** Puts data into an executable. Node's documentation gives the arguments. */
-const inject = {
-  spec: 'postject@1.0.0-alpha.6',
-  args: ['--sentinel-fuse', 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2', '--macho-segment-name', 'NODE_SEA'],
-};
-
 /** Writes fairway-PLATFORM.tar.gz for each platform to `folder`, with the command in the folder `bundle`. */
 export function buildExecutables(bundle: string, folder: string): void {
   const work = mkdtempSync(join(tmpdir(), 'fairway-executables-'));
@@ -33,11 +27,7 @@ export function buildExecutables(bundle: string, folder: string): void {
     for (const platform of platforms) {
       const content = join(work, platform.name);
       mkdirSync(content);
-      buildExecutable(
-        platform,
-        { data: writeData(bundle, platform, work), work },
-        join(content, programName(platform)),
-      );
+      buildExecutable(platform, { bundle, work }, join(content, programName(platform)));
       addOtherFiles(platform, content);
       writeTarGz(content, join(folder, archiveName(platform)));
     }
@@ -46,18 +36,14 @@ export function buildExecutables(bundle: string, folder: string): void {
   }
 }
 
-/** Returns the file with everything that is put into Node. Node stores the path of the main script there, so the path is relative. */
-function writeData(bundle: string, platform: Platform, work: string): string {
-  const folder = join(work, `bundle-${platform.name}`);
+/** Copies the files that are put into Node, and returns their part of its configuration. Node stores the path of the main script, so the path is relative. */
+function collectFiles(bundle: string, platform: Platform, folder: string): object {
   for (const name of ['fairway.js', 'chunks']) cpSync(join(bundle, name), join(folder, name), { recursive: true });
   copyFileSync('scripts/release/start.cjs', join(folder, 'start.cjs'));
   if (platform === buildPlatform) writeBytecode(folder);
   const names = globSync(['fairway.js*', 'chunks/*'], { cwd: folder }).toSorted();
   const assets = Object.fromEntries(names.map((name) => [name, name]));
-  const config = { main: 'start.cjs', output: 'data', disableExperimentalSEAWarning: true, assets };
-  writeFileSync(join(folder, 'config.json'), JSON.stringify(config));
-  run(nodeFor(buildPlatform), ['--experimental-sea-config', 'config.json'], folder);
-  return join(folder, 'data');
+  return { main: 'start.cjs', assets };
 }
 
 /** The bytecode of what `mutate` calls. V8 uses it only on the platform that wrote it. With these flags it has the same bytes in each build. */
@@ -70,13 +56,21 @@ function writeBytecode(folder: string): void {
 
 function buildExecutable(
   platform: Platform,
-  { data, work }: Readonly<Record<'data' | 'work', string>>,
+  { bundle, work }: Readonly<Record<'bundle' | 'work', string>>,
   output: string,
 ): void {
-  copyFileSync(nodeFor(platform), output);
+  const folder = join(work, `bundle-${platform.name}`);
+  const config = {
+    ...collectFiles(bundle, platform, folder),
+    executable: 'node',
+    output,
+    disableExperimentalSEAWarning: true,
+  };
+  writeFileSync(join(folder, 'config.json'), JSON.stringify(config));
+  copyFileSync(nodeFor(platform), join(folder, 'node'));
+  if (platform.os === 'windows') removeWindowsSignature(join(folder, 'node'));
+  run(nodeFor(buildPlatform), ['--build-sea', 'config.json'], folder);
   chmodSync(output, 0o755);
-  if (platform.os === 'windows') removeWindowsSignature(output);
-  run(process.execPath, [fromNpm(inject.spec, 'dist/cli.js'), output, 'NODE_SEA_BLOB', data, ...inject.args]);
   if (platform.os === 'darwin') signAdHoc(output, work);
   // `completion` loads all commands, so a file that is missing fails the release.
   if (platform === buildPlatform) run(output, ['completion', 'bash']);

@@ -32,7 +32,7 @@ const platforms = [
 type Platform = (typeof platforms)[number];
 
 const libraries = ['libc.so.6', 'libm.so.6', 'libdl.so.2', 'libpthread.so.0'];
-const compilerLibraries = ['libstdc++.so.6', 'libgcc_s.so.1'];
+const compilerLibraries = ['libstdc++.so.6', 'libgcc_s.so.1', 'libatomic.so.1'];
 const oci = 'application/vnd.oci.image';
 
 /** Writes fairway-image.tar with the executables that are in `folder`. */

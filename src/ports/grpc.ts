@@ -75,8 +75,7 @@ export interface GrpcUnaryOptions extends GrpcOptions {
 }
 
 export type GrpcAnswer =
-  | { readonly kind: 'answer'; readonly message: Uint8Array }
-  | { readonly kind: 'failed'; readonly status: GrpcStatus };
+  { readonly kind: 'answer'; readonly message: Uint8Array } | { readonly kind: 'failed'; readonly status: GrpcStatus };
 
 /**
  * A message, or a part of one. Messages above 256 KiB are split, so that they need not be held in memory. The first

@@ -127,9 +127,7 @@ export interface DialTarget {
 }
 
 export type DialResult =
-  | { readonly kind: 'open' }
-  | { readonly kind: 'refused' }
-  | { readonly kind: 'failed'; readonly problem: string };
+  { readonly kind: 'open' } | { readonly kind: 'refused' } | { readonly kind: 'failed'; readonly problem: string };
 
 export interface ServerRequest {
   readonly method: string;

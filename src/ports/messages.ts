@@ -25,8 +25,7 @@ export interface MessageRequest {
 }
 
 export type MessageResult =
-  | { readonly kind: 'answer'; readonly message: Uint8Array }
-  | { readonly kind: 'failed'; readonly problem: string };
+  { readonly kind: 'answer'; readonly message: Uint8Array } | { readonly kind: 'failed'; readonly problem: string };
 
 export interface Listener {
   readonly port: number;

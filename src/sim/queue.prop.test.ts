@@ -7,8 +7,8 @@ const operations = fc.array(fc.option(fc.integer({ min: 0, max: 20 }), { nil: un
   maxLength: 300,
 });
 
-test('an event queue returns entries by time, and entries of the same time in insertion order', () => {
-  fc.assert(
+test('an event queue returns entries by time, and entries of the same time in insertion order', async () => {
+  await fc.assert(
     fc.property(operations, (steps) => {
       const queue = eventQueue<number>();
       const model: { readonly atMs: number; readonly value: number }[] = [];

@@ -96,7 +96,7 @@ function end(
 
 /** Returns SERVING, except for the services `unhealthy` and `unknown`. */
 function healthServer(): http2.Http2Server {
-  return http2.createServer().on('stream', (stream) => {
+  return http2.createServer().on('stream', (stream: http2.ServerHttp2Stream) => {
     const chunks: Buffer[] = [];
     stream.on('error', () => undefined);
     stream.on('data', (chunk: Buffer) => chunks.push(chunk));

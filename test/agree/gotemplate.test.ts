@@ -110,8 +110,8 @@ test('all functions of sprig are defined', () => {
   );
 });
 
-test('thousands of random templates', () => {
-  const templates = fc.sample(randomTemplate, { seed: 20261130, numRuns: Number(process.env['RUNS'] ?? 6000) });
+test('thousands of random templates', async () => {
+  const templates = await fc.sample(randomTemplate, { seed: 20261130, numRuns: Number(process.env['RUNS'] ?? 6000) });
   const { failures } = compareAll(templates.map((each) => ({ template: each, data })));
   // Success and failure must both be common, or the generator is not useful.
   assert.ok(failures > templates.length / 20 && failures < (templates.length * 19) / 20, `${failures} failed`);

@@ -148,7 +148,7 @@ function parseNft(text: string): Shown {
 /** Sorts consecutive `return` rules, whose order has no effect. */
 function sortReturns(rules: readonly string[]): string[] {
   const ordered: string[] = [];
-  for (let at = 0; at < rules.length; ) {
+  for (let at = 0; at < rules.length;) {
     const isReturn = (rule: string): boolean => rule.split(' ').includes('return');
     const next = rules.findIndex((rule, i) => i >= at && !isReturn(rule));
     const end = next < 0 ? rules.length : Math.max(next, at + 1);

@@ -128,7 +128,7 @@ const count = Number(process.env['RUNS'] ?? 150);
 const shown = Number(process.env['SHOW'] ?? 3);
 
 test("in random environments, Fairway's bootstrap, Istio's template and the gRPC bootstrap are equivalent to Istio's", async () => {
-  const samples = fc.sample(environment, { seed: 1, numRuns: count });
+  const samples = await fc.sample(environment, { seed: 1, numRuns: count });
   const different: string[] = [];
   let rejected = 0;
   for (const [index, sample] of samples.entries()) {

@@ -64,8 +64,8 @@ function ours(object: JsonObject, native: boolean): Answer & { readonly object?:
 }
 
 for (const native of [true, false]) {
-  test(`${native ? 'native' : 'classic'}: hundreds of random pods get the same result as from Istio`, () => {
-    const objects = fc.sample(workload, { seed: native ? 1 : 2, numRuns: Number(process.env['RUNS'] ?? 500) });
+  test(`${native ? 'native' : 'classic'}: hundreds of random pods get the same result as from Istio`, async () => {
+    const objects = await fc.sample(workload, { seed: native ? 1 : 2, numRuns: Number(process.env['RUNS'] ?? 500) });
     const answers = istio(objects, native);
     const different: string[] = [];
     let refused = 0;

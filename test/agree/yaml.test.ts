@@ -103,7 +103,7 @@ const json = fc.letrec<{ value: unknown }>((tie) => ({
   ),
 })).value;
 
-const samples = fc.sample(json, { seed: 7, numRuns: Number(process.env['RUNS'] ?? 3000) });
+const samples = await fc.sample(json, { seed: 7, numRuns: Number(process.env['RUNS'] ?? 3000) });
 
 test('random data is written as the same text', () => {
   const answers = ask(samples.map((data) => ({ template: '{{ toYaml . }}', data, sprig: true })));

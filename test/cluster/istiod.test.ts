@@ -93,8 +93,8 @@ async function review(url: string, agent: Agent, object: JsonObject): Promise<Ve
   return { allowed: response.allowed, message: response.status?.message ?? '', patch };
 }
 
-function pods(seed: number): readonly JsonObject[] {
-  return fc.sample(workload, { seed, numRuns: 300 }).map((object) => encoded(podOf(object) ?? object));
+async function pods(seed: number): Promise<readonly JsonObject[]> {
+  return (await fc.sample(workload, { seed, numRuns: 300 })).map((object) => encoded(podOf(object) ?? object));
 }
 
 /** The pod as an API server encodes it: containers always have `resources`, which istiod's patches require. */
@@ -109,7 +109,7 @@ function encoded(pod: JsonObject): JsonObject {
   return { ...pod, spec };
 }
 
-test('300 random pods with native sidecars are injected as by istiod', () => compare(pods(3)));
+test('300 random pods with native sidecars are injected as by istiod', async () => compare(await pods(3)));
 
 test('a pod with its own status port keeps its metrics if istiod injects it after Fairway', async () => {
   const annotations = { 'status.sidecar.istio.io/port': '16020', 'prometheus.io/port': '9090' };
@@ -154,7 +154,7 @@ test('300 random pods with classic sidecars, because of an old node, are injecte
   const plain = { metadata: { name: 'plain' }, spec: { containers: [{ name: 'app', image: 'app:1' }] } };
   for (const { review: ask } of webhooks)
     await until('a classic sidecar', async () => !isNative(result(plain, await ask(plain))));
-  await compare(pods(4));
+  await compare(await pods(4));
 });
 
 function isNative(pod: JsonObject): boolean {

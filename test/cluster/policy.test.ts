@@ -326,7 +326,7 @@ async function labelsOf(pods: readonly PodSpec[]): Promise<readonly (string | un
 
 test('every pod gets the same label as from the webhook with remutateAfter: 0', async () => {
   const owners = makeOwners();
-  const pods = fc.sample(drawn, { numRuns: 300, seed: 7 }).map((each) => podOf(each, owners));
+  const pods = (await fc.sample(drawn, { numRuns: 300, seed: 7 })).map((each) => podOf(each, owners));
   await becomes(pod('shop', 'a-1'), 'b-2');
   await until('the entries of selecting owners', () => {
     const stored = kubectl(['get', tableResource.plural, '-o', 'json']);

@@ -46,7 +46,10 @@ async function bootstrapAt(sample: Environment): Promise<string | undefined> {
 
 for (const version of envoyVersions) {
   test(`Envoy ${version} accepts the agent's bootstraps for random environments`, { timeout: 120_000 }, async () => {
-    const samples = fc.sample(environment.filter(isUpstreams), { seed: envoyVersions.indexOf(version), numRuns: 12 });
+    const samples = await fc.sample(environment.filter(isUpstreams), {
+      seed: envoyVersions.indexOf(version),
+      numRuns: 12,
+    });
     let accepted = 0;
     for (const sample of samples) {
       const text = await bootstrapAt(sample);

@@ -34,7 +34,7 @@ function equal(found: unknown, wanted: unknown): void {
 /** A server like gRPC: it returns each chunk at once, and ends with a trailer. /big sends 50 MB with back-pressure. */
 function serve(): Promise<http2.Http2Server> {
   const server = http2.createServer();
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: http2.ServerHttp2Stream, headers: http2.IncomingHttpHeaders) => {
     stream.on('error', () => undefined);
     stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));

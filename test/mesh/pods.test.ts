@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { constants, createServer as createHttp2Server } from 'node:http2';
+import { constants, createServer as createHttp2Server, type ServerHttp2Stream } from 'node:http2';
 import { type AddressInfo, connect } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -94,7 +94,7 @@ for (const [refusals, expected] of [
 ] as const)
   test(`HTTP/2: the result of a call after ${refusals} refused streams is "${expected}"`, async (t) => {
     let streams = 0;
-    const server = createHttp2Server().on('stream', (stream) => {
+    const server = createHttp2Server().on('stream', (stream: ServerHttp2Stream) => {
       if (streams++ < refusals) return stream.on('error', () => undefined).close(constants.NGHTTP2_REFUSED_STREAM);
       stream.respond({ ':status': 200 });
       stream.end('{}');

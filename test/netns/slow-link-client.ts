@@ -1,13 +1,13 @@
 // Calls its own servers by a name with two addresses, with each client of the project, and prints the results.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { createServer as createHttp2 } from 'node:http2';
+import { createServer as createHttp2, type ServerHttp2Stream } from 'node:http2';
 import { transport } from '../../src/adapters/kube/transport.ts';
 import { connectGrpc } from '../../src/adapters/node/grpc/client.ts';
 import { nodeNet } from '../../src/adapters/node/net.ts';
 
 const host = 'far.test';
-const grpc = createHttp2().on('stream', (stream) =>
+const grpc = createHttp2().on('stream', (stream: ServerHttp2Stream) =>
   stream.respond({ ':status': 200, 'content-type': 'application/grpc', 'grpc-status': '12' }, { endStream: true }),
 );
 await once(grpc.listen(8001, '127.0.0.1'), 'listening');

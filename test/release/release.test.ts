@@ -69,11 +69,11 @@ test('the executable for macOS has the bundle, and a signature with the hash of 
   const bytes = readFileSync(join(unpack(join(release, 'fairway-darwin-arm64.tar.gz'), 'darwin'), 'fairway'));
   assert.ok(bytes.includes(fuse) && bytes.subarray(0, 4096).includes('__NODE_SEA_BLOB\0NODE_SEA\0'));
   // CS_CodeDirectory in cs_blobs.h of XNU.
-  const directory = bytes.subarray(bytes.lastIndexOf('fade0c02', undefined, 'hex'));
+  const directory = bytes.subarray(bytes.lastIndexOf(Buffer.from('fade0c02', 'hex')));
   const hashes = directory.subarray(directory.readUInt32BE(16));
   const signed = bytes.subarray(0, directory.readUInt32BE(32));
   const pageBytes = 2 ** directory.readUInt8(39);
-  assert.equal(signed.length, bytes.lastIndexOf('fade0cc0', undefined, 'hex'));
+  assert.equal(signed.length, bytes.lastIndexOf(Buffer.from('fade0cc0', 'hex')));
   for (let page = 0; page * pageBytes < signed.length; page++) {
     const content = signed.subarray(page * pageBytes, (page + 1) * pageBytes);
     assert.equal(hashes.toString('hex', page * 32, (page + 1) * 32), hash('sha256', content), `page ${page}`);

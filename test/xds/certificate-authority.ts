@@ -70,7 +70,7 @@ export async function startCertificateAuthority(port = 0): Promise<CertificateAu
       session.on('close', () => sessions.delete(session));
       session.on('error', () => undefined);
     });
-    server.on('stream', (stream, headers) => void serve(stream, headers));
+    server.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void serve(stream, headers));
     await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
     ({ port } = server.address() as AddressInfo);
   };

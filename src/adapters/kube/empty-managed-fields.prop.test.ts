@@ -15,8 +15,8 @@ const metadata = fc.record({
   annotations: texts,
 });
 
-test('only managedFields are emptied, whatever the strings contain', () => {
-  fc.assert(
+test('only managedFields are emptied, whatever the strings contain', async () => {
+  await fc.assert(
     fc.property(fc.array(metadata), (items) => {
       const expected = items.map((item) => ({ ...item, managedFields: [] }));
       assert.equal(emptyManagedFields(JSON.stringify(items)), JSON.stringify(expected));

@@ -98,7 +98,8 @@ function reasonOf(cause: unknown): string {
 }
 
 function join(readable: Readable, writable: Writable): Duplex {
-  return Duplex.from({ readable, writable });
+  // The types of Node know this form only for web streams.
+  return Duplex.from({ readable, writable } as never);
 }
 
 /** The pod is not trusted: parsed JSON can need 40 times the memory of its text, and many pods move at the same time. */

@@ -13,7 +13,7 @@ export const nodeKeys: HostKeys = {
     const hash = kind === 'ecdsa-p384' ? 'sha384' : 'sha256';
     return {
       kind,
-      pem: String(privateKey.export({ type: form === 'pkcs8' ? 'pkcs8' : traditional, format: 'pem' })),
+      pem: privateKey.export({ type: form === 'pkcs8' ? 'pkcs8' : traditional, format: 'pem' }),
       publicKey: publicKey.export({ type: 'spki', format: 'der' }),
       sign: (bytes) => sign(hash, bytes, privateKey),
     };

@@ -1,5 +1,5 @@
 // The root certificates that this machine trusts.
-import tls, { getCACertificates, rootCertificates } from 'node:tls';
+import { getCACertificates, rootCertificates, setDefaultCACertificates } from 'node:tls';
 
 /** Falls back to the runtime's own list if the machine has none. */
 export function machineRoots(): string[] {
@@ -16,7 +16,6 @@ let trusted: string[] | undefined;
 export function trustMachineRoots(): string[] {
   if (trusted !== undefined) return trusted;
   trusted = [...getCACertificates(), ...machineRoots()];
-  // Node before 22.19 lacks the function.
-  (tls as Partial<typeof tls>).setDefaultCACertificates?.(trusted);
+  setDefaultCACertificates(trusted);
   return trusted;
 }

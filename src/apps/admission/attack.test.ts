@@ -244,7 +244,7 @@ const randomBody = fc.oneof(
 );
 test('any body is rejected, or answered with the same uid', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...paths), randomBody, async (path, body) => {
+    fc.property(fc.constantFrom(...paths), randomBody, async (path, body) => {
       const reply = await send({ path, body });
       assert.ok(reply.status === 200 || reply.status === 400, `${reply.status} ${reply.text}`);
       if (reply.status === 200)

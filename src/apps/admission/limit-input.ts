@@ -50,7 +50,7 @@ function allowBody(request: IncomingMessage, allowance: Allowance): void {
 function parseInSlices(socket: Socket, allowance: Allowance, cut: (socket: Socket) => void): void {
   const [parse] = socket.listeners('data') as [(slice: Buffer) => void];
   socket.off('data', parse).on('data', (piece: Buffer) => {
-    for (let rest = piece; rest.length > 0 && !socket.destroyed; ) {
+    for (let rest = piece; rest.length > 0 && !socket.destroyed;) {
       if (socket.isPaused()) return socket.unshift(rest);
       const slice = rest.subarray(0, Math.max(sliceBytes, allowance.bodyBytes));
       allowance[allowance.bodyBytes > 0 ? 'bodyBytes' : 'otherBytes'] -= slice.length;

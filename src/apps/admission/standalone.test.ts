@@ -8,6 +8,8 @@ import { startStandalone } from './standalone.ts';
 const type = { group: 'apps', kind: 'ReplicaSet', namespace: 'shop', createdMs: 0 };
 const listed = (name: string): OwnerRecord => ({ ...type, name, uid: name });
 
+const fail = (): never => assert.fail('a line was logged');
+
 test('ReplicaSets without an owner are read a few at a time, and again after an error', async () => {
   const index = ownerIndex([]);
   let running = 0;
@@ -24,7 +26,7 @@ test('ReplicaSets without an owner are read a few at a time, and again after an 
   };
   const warned = Promise.withResolvers<unknown>();
   const complete = Promise.withResolvers<void>();
-  const log = { debug: assert.fail, info: assert.fail, warn: warned.resolve, error: assert.fail };
+  const log = { debug: fail, info: fail, warn: warned.resolve, error: fail };
   const changed = (): void => void (index.size === 101 && complete.resolve());
   const standalone = startStandalone({ index, cluster: { send }, log, changed });
   for (let i = 0; i < 100; i++) standalone.add(listed(`r${i}`));
@@ -60,7 +62,7 @@ for (const [what, ownersAt] of [
       change();
       return Promise.resolve({ status: 200, body: { metadata, spec: { selector: { 'istio.io/rev': 'a' } } } });
     };
-    const log = { debug: assert.fail, info: assert.fail, warn: assert.fail, error: assert.fail };
+    const log = { debug: fail, info: fail, warn: fail, error: fail };
     const standalone = startStandalone({ index, cluster: { send }, log, changed: read.resolve });
     t.after(standalone.stop);
     const watched = {

@@ -53,7 +53,7 @@ test('the same files give the same bytes, whatever their times, owners and order
   const first = (await artifact(buildLine, folder)).trim();
   const archive = readFileSync(join(folder, first));
   assert.equal(first, `artifacts/${sha256Hex(archive)}.tar.zst`);
-  assert.equal(archive.lastIndexOf('28b52ffd', undefined, 'hex'), 0, 'the archive is one zstd frame');
+  assert.equal(archive.lastIndexOf(Buffer.from('28b52ffd', 'hex')), 0, 'the archive is one zstd frame');
   // The uncompressed bytes never change. The compressed ones depend on the version of zstd.
   assert.equal(
     sha256Hex(zstdDecompressSync(archive)),

@@ -4,9 +4,9 @@ import { test } from 'node:test';
 import { compilerLimits } from './compiler-limits.ts';
 
 for (const [bytes, version, isLimited] of [
-  [10e6, '13.6.233.17-node.53', true],
-  [50e6, '13.6.233.17-node.53', false],
-  [50e3, '13.6.233.17-node.53', false],
+  [10e6, '14.6.202.34-node.59', true],
+  [50e6, '14.6.202.34-node.59', false],
+  [50e3, '14.6.202.34-node.59', false],
   [10e6, '12.4.254.21-node.33', false],
 ] as const)
   test(`V8 ${version} gets ${isLimited ? 'limits' : 'no limits'} for ${bytes} bytes`, () =>

@@ -12,8 +12,8 @@ const limits = [
   '--external-memory-accounted-in-global-limit',
 ];
 
-/** That of Node 24. Another version may lack a flag, and would print an error. */
-const measuredV8 = '13.6.';
+/** That of Node 26. Another version may lack a flag, and would print an error. */
+const measuredV8 = '14.6.';
 
 /** Smaller runs optimize little, so they do not load node:v8. */
 const minBytes = 2_000_000;

@@ -59,7 +59,7 @@ function readPipe(path: string, limitBytes: number): Buffer | undefined {
   const file = openSync(path, 'r');
   const chunks: Buffer[] = [];
   try {
-    for (let size = 0; ; ) {
+    for (let size = 0; ;) {
       const chunk = Buffer.allocUnsafe(1 << 16);
       const read = readSync(file, chunk);
       if (read === 0) return Buffer.concat(chunks, size);

@@ -113,7 +113,7 @@ function* blocksOf(pieces: readonly Piece[]): Generator<Buffer> {
   const block = Buffer.allocUnsafe(size);
   let filled = 0;
   for (const piece of pieces) {
-    for (let from = 0; from < piece.length; ) {
+    for (let from = 0; from < piece.length;) {
       const to = Math.min(piece.length, from + size - filled);
       if (typeof piece === 'string') block.write(piece.slice(from, to), filled, 'latin1');
       else block.set(piece.subarray(from, to), filled);

@@ -59,7 +59,7 @@ const junk = fc.oneof(
 
 test('any manifest is simulated or reported as invalid, without an internal error', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom(...pathsOf(fullPod)),
       junk,
       fc.constantFrom('simulate', 'explain'),

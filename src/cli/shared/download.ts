@@ -18,7 +18,7 @@ const maxRedirects = 5;
 export async function download(address: URL, { env }: Pick<Io, 'env'>): Promise<string> {
   const signal = AbortSignal.timeout(timeoutMs);
   trustMachineRoots();
-  // Follows HTTPS_PROXY and NO_PROXY; Node before 24.5 ignores the option.
+  // Follows HTTPS_PROXY and NO_PROXY.
   const agent = new Agent({ proxyEnv: nodeProxyEnv(env) });
   try {
     let url = address;

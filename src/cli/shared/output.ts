@@ -45,7 +45,7 @@ export function outputTo(file: number): Output {
 }
 
 function writeFully(file: number, bytes: Uint8Array): void {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     try {
       at += writeSync(file, bytes, at);
     } catch (error) {

@@ -125,5 +125,5 @@ function isGone(pid: number): boolean {
 }
 
 function writeFully(file: number, block: Uint8Array): void {
-  for (let from = 0; from < block.length; ) from += writeSync(file, block, from);
+  for (let from = 0; from < block.length;) from += writeSync(file, block, from);
 }

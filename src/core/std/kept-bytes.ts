@@ -6,7 +6,7 @@ const fieldBytes = 64;
 /** It is not recursive, because API servers accept 10,000 levels, also in the `managedFields` of a pod. */
 export function keptBytes(value: unknown): number {
   let bytes = 0;
-  for (const pending = [value]; pending.length > 0; ) {
+  for (const pending = [value]; pending.length > 0;) {
     const next = pending.pop();
     if (typeof next === 'string') bytes += textBytes(next);
     if (typeof next !== 'object' || next === null) continue;

@@ -40,7 +40,7 @@ export function decodeUtf8(bytes: ArrayLike<number>): string {
   const plain = decodeLatin1(bytes);
   if (!/[\x80-\xff]/.test(plain)) return plain;
   let text = '';
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const [code, length] = codeAt(bytes, at);
     text += String.fromCodePoint(code);
     at += length;

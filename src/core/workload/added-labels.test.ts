@@ -10,7 +10,13 @@ for (const [key, isLost] of [
   test(`a policy with the label ${key}, which pods lack, ${isLost ? 'may lose' : 'does not lose'} them`, () => {
     const before = { app: 'web', 'istio.io/rev': 'a' };
     const selector = { matchLabels: { ...before, [key]: 'x' } };
-    const policy = { kind: 'AuthorizationPolicy', namespace: 'shop', name: 'deny', path: 'spec.selector', selector };
+    const policy = {
+      kind: 'AuthorizationPolicy',
+      namespace: 'shop',
+      name: 'deny',
+      path: ['spec', 'selector'],
+      selector,
+    };
     const pods = { namespace: 'shop', before, after: { ...before, 'istio.io/rev': 'b' } };
     const versions = { versionOf: () => undefined, matches: () => undefined };
     for (const each of [pods, { ...pods, areComplete: true as const }])

@@ -115,8 +115,8 @@ const scenario = fc.record({
   events: fc.array(event, { maxLength: 5 }),
 });
 
-test('every valid scenario can be simulated: times increase, a terminal phase is final, and the same seed gives the same trace', () => {
-  fc.assert(
+test('every valid scenario can be simulated: times increase, a terminal phase is final, and the same seed gives the same trace', async () => {
+  await fc.assert(
     fc.property(
       scenario,
       fc.constantFrom<'ideal' | 'kubelet'>('ideal', 'kubelet'),

@@ -50,9 +50,9 @@ function runOf({ stop }: Ending): NonNullable<Scenario['containers']>[string] {
     : { run: [{ trap: { TERM: [{ sleep: stop }, { exit: 0 }] } }, { sleep: 'forever' }] };
 }
 
-test('a simulated termination sends signals and ends containers within the times of the forecast', () => {
+test('a simulated termination sends signals and ends containers within the times of the forecast', async () => {
   const endings = (min: number) => fc.array(ending, { minLength: min, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 15 }), endings(1), endings(0), (grace, mains, sidecars) => {
       const { spec, scenario } = pod(grace, mains, sidecars);
       const budget = budgetOf(spec, hookDurationOf(scenario));
@@ -61,11 +61,11 @@ test('a simulated termination sends signals and ends containers within the times
         scenario,
         policy: policyOf(),
       });
-      assert.equal(termination.kind, 'drilled');
-      if (termination.kind !== 'drilled') return;
-      assert.equal(termination.ends.length, mains.length + sidecars.length);
+      if (termination.kind !== 'drilled') assert.fail(termination.kind);
+      const { ends } = termination;
+      assert.equal(ends.length, mains.length + sidecars.length);
       for (const step of budget.steps) {
-        const end = termination.ends.find(({ container }) => container === step.container);
+        const end = ends.find(({ container }) => container === step.container);
         const termMs = end?.signal?.atMs ?? Number.NaN;
         assert.ok(
           termMs >= step.termMs[0] && termMs <= step.termMs[1],

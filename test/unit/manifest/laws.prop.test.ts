@@ -32,8 +32,8 @@ const read = (text: string): unknown => {
 const seeds = fc.integer({ min: 0, max: 2 ** 31 - 1 });
 const runs = { numRuns: 300 };
 
-test('another parser finds the label and no other difference', () => {
-  fc.assert(
+test('another parser finds the label and no other difference', async () => {
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const text = randomManifest(seed);
       const { problems } = mutate(text);
@@ -46,8 +46,8 @@ test('another parser finds the label and no other difference', () => {
   );
 });
 
-test('without the inserted bytes the output equals the input, and a second run makes no edits', () => {
-  fc.assert(
+test('without the inserted bytes the output equals the input, and a second run makes no edits', async () => {
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const text = randomManifest(seed);
       const { edits } = mutate(text);
@@ -69,8 +69,8 @@ test('without the inserted bytes the output equals the input, and a second run m
   );
 });
 
-test('documents of a stream are edited like separate files', () => {
-  fc.assert(
+test('documents of a stream are edited like separate files', async () => {
+  await fc.assert(
     fc.property(fc.array(seeds, { minLength: 2, maxLength: 4 }), (some) => {
       const texts = some.map((seed) => randomManifest(seed)).map((text) => (text.endsWith('\n') ? text : `${text}\n`));
       assert.equal(mutated(texts.join('---\n')), texts.map(mutated).join('---\n'));
@@ -79,8 +79,8 @@ test('documents of a stream are edited like separate files', () => {
   );
 });
 
-test('the number of steps depends only on the size of the text', () => {
-  fc.assert(
+test('the number of steps depends only on the size of the text', async () => {
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const text = randomManifest(seed);
       const one = transformStream(latin1(text), () => []).steps;

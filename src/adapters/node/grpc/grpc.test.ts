@@ -147,7 +147,7 @@ test('a slow reader stops the sender', timeLimit, async (t) => {
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
   assert.ok(sent < 8 * 2 ** 20, `${sent} bytes were sent without a reader`);
-  for (let read = 0; read < 2 ** 25; ) read += ((await reader.next()).value as { bytes: Uint8Array }).bytes.length;
+  for (let read = 0; read < 2 ** 25;) read += ((await reader.next()).value as { bytes: Uint8Array }).bytes.length;
   assert.ok(sent > before, 'the sender continues when the client reads');
   call.cancel();
   assert.equal((await call.ended).code, 'CANCELLED');

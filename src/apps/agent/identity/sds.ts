@@ -96,7 +96,7 @@ async function readRequests(options: SdsOptions, stream: OpenStream, onNames: On
 async function sendDue(options: SdsOptions, stream: OpenStream): Promise<void> {
   if (stream.isSending) return;
   stream.isSending = true;
-  for (let isOpen = true; isOpen; ) {
+  for (let isOpen = true; isOpen;) {
     const due = dueSecrets(options, stream.state);
     if (due.length === 0) break;
     const nonce = options.nonce();

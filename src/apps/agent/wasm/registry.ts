@@ -24,8 +24,7 @@ export interface ImageRequest {
 }
 
 export type Manifest =
-  | Failed
-  | { readonly kind: 'manifest'; readonly sha256: string; readonly pullLayer: () => Promise<Layer> };
+  Failed | { readonly kind: 'manifest'; readonly sha256: string; readonly pullLayer: () => Promise<Layer> };
 
 export type Layer = Failed | { readonly kind: 'layer'; readonly bytes: Uint8Array };
 

@@ -40,8 +40,7 @@ export interface EnvoyStream {
 export type Convert = (variant: XdsVariant, message: Uint8Array) => Promise<Converted>;
 
 export type Converted =
-  | { readonly kind: 'converted'; readonly message: Uint8Array }
-  | { readonly kind: 'problem'; readonly problem: string };
+  { readonly kind: 'converted'; readonly message: Uint8Array } | { readonly kind: 'problem'; readonly problem: string };
 
 export interface StreamPair {
   readonly feed: (input: StreamInput) => void;

@@ -15,8 +15,8 @@ export async function storeAt(address: string, { cwd, env }: Pick<Io, 'cwd' | 'e
   requireClearHost(address, '--store');
   const url = URL.parse(address);
   if (url !== null && (kind === 'http' || kind === 'https')) {
-    // Node's fetch has no option for a proxy. Node before 24.14 lacks this function.
-    http.setGlobalProxyFromEnv?.(nodeProxyEnv(env));
+    // Node's fetch has no option for a proxy.
+    http.setGlobalProxyFromEnv(nodeProxyEnv(env));
     return webStore(url);
   }
   if (url !== null && kind === 's3') return (await import('./s3-store.ts')).s3Store(url, nodeProxyEnv(env));

@@ -19,8 +19,7 @@ export interface CoverageFacts {
 
 /** `off`: the rules do not request these labels. `untried`: only the dry run is missing. */
 export type Coverage =
-  | { readonly kind: 'covered' }
-  | { readonly kind: 'off' | 'untried' | 'failing'; readonly remedy: string };
+  { readonly kind: 'covered' } | { readonly kind: 'off' | 'untried' | 'failing'; readonly remedy: string };
 
 export function coverageOf(namespace: string, labels: Labels, facts: CoverageFacts): Coverage {
   const { rules, hasKrispr, dryRuns } = facts;

@@ -9,8 +9,8 @@ const faults = fc.constantFrom<Fault>('none', 'close', 'fail', 'gone', 'silence'
 const writes = fc.record({ key: fc.constantFrom('a', 'b', 'c', 'd'), remove: fc.boolean() });
 const schedule = fc.array(fc.record({ fault: faults, write: writes }), { maxLength: 60 });
 
-test('after any failures, the copy equals the server again, and only one request runs at a time', () => {
-  fc.assert(
+test('after any failures, the copy equals the server again, and only one request runs at a time', async () => {
+  await fc.assert(
     fc.property(schedule, fc.nat(), (steps, seed) => {
       const simulation = simulate(seed);
       for (const { fault, write } of steps) {

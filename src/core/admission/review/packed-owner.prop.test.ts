@@ -22,8 +22,8 @@ const record = fc.record(
   { requiredKeys: ['group', 'kind', 'namespace', 'name', 'uid', 'createdMs'], noNullPrototype: true },
 );
 
-test('unpacking a packed record returns an equal record', () => {
-  fc.assert(
+test('unpacking a packed record returns an equal record', async () => {
+  await fc.assert(
     fc.property(record, (each) => {
       assert.deepEqual(unpackOwner(each.uid, packOwner(each)), each);
     }),

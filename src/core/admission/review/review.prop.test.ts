@@ -37,8 +37,8 @@ const body = fc.record({
   ),
 });
 
-test('any review has an answer that echoes its uid, and a patch never touches another label', () => {
-  fc.assert(
+test('any review has an answer that echoes its uid, and a patch never touches another label', async () => {
+  await fc.assert(
     fc.property(body, (review) => {
       const outcome = reviewKrispr(review, context, 0);
       assert.ok(outcome.kind !== 'malformed');
@@ -55,6 +55,6 @@ test('any review has an answer that echoes its uid, and a patch never touches an
   );
 });
 
-test('any body at all has an outcome', () => {
-  fc.assert(fc.property(anything, (value) => void reviewKrispr(value, context, 0)));
+test('any body at all has an outcome', async () => {
+  await fc.assert(fc.property(anything, (value) => void reviewKrispr(value, context, 0)));
 });

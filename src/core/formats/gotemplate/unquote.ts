@@ -8,7 +8,7 @@ export function unquote(literal: string): string | undefined {
   if (quote === '`') return body.replaceAll('\r', '');
   if (quote === '"' && body.includes('\n')) return undefined;
   const points: number[] = [];
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     const part = unquoteOne(body, at, quote ?? '');
     if (part === undefined) return undefined;
     points.push(...part.units);
@@ -68,7 +68,7 @@ function escapeOf(body: string, at: number, { digits, base, bytes }: Escape): Pa
 /** Joins code points and raw bytes. Consecutive bytes are decoded as UTF-8. */
 function decode(units: readonly number[]): string {
   let text = '';
-  for (let i = 0; i < units.length; ) {
+  for (let i = 0; i < units.length;) {
     const unit = units[i] ?? 0;
     if (unit >= 0) {
       text += String.fromCodePoint(unit);

@@ -66,17 +66,7 @@ export class Enum {
 
 /** The type of a parameter. `value` accepts the invalid value too, like Go's reflect.Value parameters. */
 export type ParameterKind =
-  | 'value'
-  | 'any'
-  | 'string'
-  | 'int'
-  | 'float'
-  | 'bool'
-  | 'map'
-  | 'strmap'
-  | 'list'
-  | 'strlist'
-  | 'struct';
+  'value' | 'any' | 'string' | 'int' | 'float' | 'bool' | 'map' | 'strmap' | 'list' | 'strlist' | 'struct';
 
 export class GoFunction {
   readonly parameters: readonly ParameterKind[];
@@ -94,18 +84,7 @@ export class GoFunction {
 }
 
 export type Kind =
-  | 'invalid'
-  | 'nil'
-  | 'bool'
-  | 'int'
-  | 'float'
-  | 'string'
-  | 'list'
-  | 'map'
-  | 'strmap'
-  | 'struct'
-  | 'enum'
-  | 'func';
+  'invalid' | 'nil' | 'bool' | 'int' | 'float' | 'string' | 'list' | 'map' | 'strmap' | 'struct' | 'enum' | 'func';
 
 export function kindOf(value: Value): Kind {
   switch (typeof value) {

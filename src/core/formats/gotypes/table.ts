@@ -5,16 +5,7 @@ import { InvariantError } from '../../std/errors.ts';
 
 /** `int64` is a number that protobuf's JSON writes as a string. */
 export type Scalar =
-  | 'string'
-  | 'int'
-  | 'int64'
-  | 'bool'
-  | 'float'
-  | 'quantity'
-  | 'intOrString'
-  | 'time'
-  | 'duration'
-  | 'any';
+  'string' | 'int' | 'int64' | 'bool' | 'float' | 'quantity' | 'intOrString' | 'time' | 'duration' | 'any';
 
 export type Kind =
   | { readonly of: Scalar; readonly pointer: boolean }

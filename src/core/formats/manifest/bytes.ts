@@ -43,7 +43,7 @@ export function sliceInterned({ bytes, slice }: ByteText, start: number, end: nu
 export function fromByteString(bytes: ByteString): string {
   if (isAscii(bytes)) return bytes;
   let text = '';
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = sequenceLength(bytes.charCodeAt(at));
     text += String.fromCodePoint(codePoint(bytes, at, length));
     at += length;
@@ -77,7 +77,7 @@ export function hasTextAt(bytes: Uint8Array, at: number, text: string): boolean 
 
 /** Offset of the first byte that is not valid UTF-8 (Unicode 15, table 3-7), or -1. */
 export function findInvalidUtf8(bytes: ByteString): number {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const first = bytes.charCodeAt(at);
     const length = sequenceLength(first);
     if (length > 1 && !isSequence(bytes, at, length)) return at;

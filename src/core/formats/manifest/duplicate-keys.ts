@@ -36,7 +36,7 @@ function addDuplicates(tape: Tape, map: number, found: DuplicateKey[]): void {
   let texts: Set<string> | undefined;
   let marks = 0;
   let count = 0;
-  for (let key = map + 1; key < last; ) {
+  for (let key = map + 1; key < last;) {
     const value = nextOf(tape, key);
     const mark = markOf(tape, key);
     if (count++ === fewKeys) texts = textsBefore(tape, map, key);

@@ -32,7 +32,7 @@ export function ownKey(tape: Tape, map: number, from: number, key: string): numb
 export function pairs(tape: Tape, map: number): readonly (readonly [key: number, value: number])[] {
   const found: (readonly [number, number])[] = [];
   const last = nextOf(tape, map);
-  for (let key = map + 1; key < last; ) {
+  for (let key = map + 1; key < last;) {
     const value = nextOf(tape, key);
     found.push([key, value]);
     key = nextOf(tape, value);
@@ -63,7 +63,7 @@ export function resolveAlias(tape: Tape, node: number): number {
 export function member(tape: Tape, map: number, key: string, search?: MergeSearch): number {
   const last = nextOf(tape, map);
   let merges = false;
-  for (let node = map + 1; node < last; ) {
+  for (let node = map + 1; node < last;) {
     const value = nextOf(tape, node);
     // Quotes and escapes only make a key longer, so a shorter one cannot match.
     const length = endOf(tape, node) - startOf(tape, node);
@@ -177,7 +177,7 @@ function readMap(tape: Tape, node: number, budget: Budget): Value {
     for (const [key, value] of Object.entries(merged)) if (!Object.hasOwn(values, key)) setOwn(values, key, value);
   }
   const last = nextOf(tape, node);
-  for (let key = node + 1; key < last && budget.left >= 0; ) {
+  for (let key = node + 1; key < last && budget.left >= 0;) {
     const value = nextOf(tape, key);
     if (!isMergeKey(tape, key)) setOwn(values, keyText(tape, key), readNode(tape, value, budget));
     key = nextOf(tape, value);

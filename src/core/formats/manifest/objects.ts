@@ -51,7 +51,7 @@ export function stringMap(tape: Tape, node: number): StringMap {
   }
   const strings = new Map<string, string>();
   const last = nextOf(tape, node);
-  for (let key = node + 1; key < last; ) {
+  for (let key = node + 1; key < last;) {
     const value = nextOf(tape, key);
     if (!isMap(tape, key) && !isSeq(tape, key))
       strings.set(scalarText(tape, key), textOf(tape, resolveAlias(tape, value)) ?? '');

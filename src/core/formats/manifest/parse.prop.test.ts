@@ -68,9 +68,9 @@ const rows = [
   ['lines', fc.array(line, { minLength: 2, maxLength: 5 })],
 ] as const;
 for (const [name, texts] of rows)
-  test(`the complete parser writes the same tape for all ${name} that the fast parser accepts`, () => {
+  test(`the complete parser writes the same tape for all ${name} that the fast parser accepts`, async () => {
     let accepted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (parts: readonly string[]) => {
         const source = byteText(parts.join(''));
         const [one, two] = [newTape(), newTape()];

@@ -65,7 +65,7 @@ function templateNode(tape: Tape): number {
 /** The first line of an invalid document with `{{` in the place of a key or a value. */
 function templateLine(source: ByteText, start: number, end: number): number {
   const text = source.slice(start, end);
-  for (let at = text.indexOf('{{'); at !== -1; ) {
+  for (let at = text.indexOf('{{'); at !== -1;) {
     if (endsBeforeValue(text.slice(text.lastIndexOf('\n', at) + 1, at))) return start + at;
     const lineEnd = text.indexOf('\n', at);
     at = lineEnd === -1 ? -1 : text.indexOf('{{', lineEnd);

@@ -45,10 +45,10 @@ const inserted = fc.oneof(
   fc.constantFrom(', z: 1', ' z', ':', '\n', ' ', '#', ' #', '"', '- ', '|', '\n  a:\n    b: 1'),
 );
 
-test('parsing only the lines around edits gives the same tape as parsing the whole text', () => {
+test('parsing only the lines around edits gives the same tape as parsing the whole text', async () => {
   let compared = 0;
   const places = fc.array(fc.tuple(fc.nat(400), fc.nat(3), inserted, fc.boolean()), { minLength: 1, maxLength: 2 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer(), places, (seed, where) => {
       const lead = 'kind: A\n---\n';
       const text = lead + block(prng(String(seed)), 0, 0);

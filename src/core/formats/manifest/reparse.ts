@@ -67,7 +67,7 @@ export function reparse(
 function keysAround(tape: Tape, offset: number): readonly KeyPlace[] {
   const path: KeyPlace[] = [];
   const open: Opened[] = [];
-  for (let node = 0; ; ) {
+  for (let node = 0; ;) {
     open.push({ node, column: columnAt(tape.bytes, startOf(tape, node)) });
     const map = kindOf(tape, node) === kinds.blockMap;
     const child = lastChildBefore(tape, node, offset);
@@ -86,7 +86,7 @@ function keysAround(tape: Tape, offset: number): readonly KeyPlace[] {
 function lastChildBefore(tape: Tape, node: number, offset: number): number {
   const map = kindOf(tape, node) === kinds.blockMap;
   let found = node;
-  for (let child = node + 1; child < nextOf(tape, node); ) {
+  for (let child = node + 1; child < nextOf(tape, node);) {
     if ((map ? endOf(tape, child) : startOf(tape, child)) >= offset) break;
     found = child;
     child = nextOf(tape, map ? nextOf(tape, child) : child);

@@ -38,13 +38,13 @@ function searchFor({ bytes, indexOf }: ByteText, text: ByteString): (from: numbe
 /** The keys and indexes from the node `root` to the text at an offset. A key has the same path as its value. */
 export function pathAt(tape: Tape, root: number, offset: number): readonly string[] {
   const path: string[] = [];
-  for (let at = root; nextOf(tape, at) > at + 1; ) {
+  for (let at = root; nextOf(tape, at) > at + 1;) {
     const map = isMap(tape, at);
     if (!map && !isSeq(tape, at)) return path;
     const last = nextOf(tape, at);
     let index = 0;
     let child = at + 1;
-    for (let next = after(tape, child, map); next < last && startOf(tape, next) <= offset; ) {
+    for (let next = after(tape, child, map); next < last && startOf(tape, next) <= offset;) {
       child = next;
       index++;
       next = after(tape, child, map);

@@ -14,7 +14,7 @@ for (let code = 33; code < 127; code++) if (/[\w/]/.test(String.fromCharCode(cod
 /** Parses simple lines from the start of a line on. Returns the start of the first other line, or -1. */
 export function scanSimpleLines(scan: Scan, from: number): number {
   const { bytes } = scan;
-  for (let line = from, text = skipSpaces(bytes, from); ; ) {
+  for (let line = from, text = skipSpaces(bytes, from); ;) {
     const key = bytes[text] === dash && bytes[text + 1] === space ? text + 2 : text;
     const keyEnd = endOfWord(bytes, key);
     if (keyEnd === key || bytes[keyEnd] !== colon || keyEnd - key > maxKeyLength) return line;

@@ -67,7 +67,7 @@ export function splitStream(source: ByteText): {
   const { endOf, problems } = newSplitter(source);
   const chunks: Chunk[] = [];
   let start = firstContent(source);
-  for (let from = start; start < length; ) {
+  for (let from = start; start < length;) {
     const end = endOf(start, from);
     if (end > start) chunks.push({ start, end });
     start = end === length ? end : contentAfter(source, end);

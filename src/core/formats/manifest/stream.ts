@@ -103,7 +103,7 @@ function visitStream(run: Run): void {
   const { length } = source.bytes;
   const splitter = newSplitter(source);
   let start = firstContent(source);
-  for (let from = start; start < length; ) {
+  for (let from = start; start < length;) {
     const stop = from === start ? visitFastDocument(run, start) : -1;
     const end = stop === -1 ? splitter.endOf(start, from) : stop;
     const next = end === length ? end : contentAfter(source, end);
@@ -158,7 +158,7 @@ export function invalidUtf8(text: ByteString): Problem | undefined {
 }
 
 function visitChunk(run: Run, chunk: Chunk): void {
-  for (let start = chunk.start; start < chunk.end; ) {
+  for (let start = chunk.start; start < chunk.end;) {
     const end = endOfJsonValue(run.tape, run.source, start, chunk.end);
     visitDocument(run, start, end);
     start = end;

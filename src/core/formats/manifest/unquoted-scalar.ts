@@ -102,7 +102,7 @@ function skipBlockLines(scan: Scan, body: number, indent: number, column: number
 
 /** Whether no blank line before the first text is longer than the indentation, which YAML forbids. */
 function blankLinesAreShort({ bytes }: Scan, body: number, first: number, indent: number): boolean {
-  for (let line = body; line < first - indent; ) {
+  for (let line = body; line < first - indent;) {
     const end = endOfLine(bytes, line, first);
     if (end - line > indent) return false;
     line = end + 1;

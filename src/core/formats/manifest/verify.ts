@@ -73,7 +73,7 @@ function matchesMap(verification: Verification, a: number, b: number, members: R
   const list = { members, names: [...members.keys()] };
   let old = pastRemoved(before, a + 1, endA, list);
   let seen = 0;
-  for (let key = b + 1; key < endB; ) {
+  for (let key = b + 1; key < endB;) {
     const value = nextOf(after, key);
     const change = memberOf(after, key, list);
     const same = old < endA && unchanged(verification, old, key);

@@ -4,9 +4,7 @@ import { type Automaton, createAutomaton, maxStates, type State } from './automa
 import { alphabet, dash, type Program } from './program.ts';
 
 export type Example =
-  | { readonly kind: 'name'; readonly name: string }
-  | { readonly kind: 'none' }
-  | { readonly kind: 'unknown' };
+  { readonly kind: 'name'; readonly name: string } | { readonly kind: 'none' } | { readonly kind: 'unknown' };
 
 const maxNameLength = 63;
 const maxVisits = 20_000;

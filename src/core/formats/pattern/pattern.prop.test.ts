@@ -34,8 +34,8 @@ const { expression } = fc.letrec<{ expression: string; atom: string }>((tie) => 
     ),
 }));
 
-test('pattern: automaton and engine agree', () => {
-  fc.assert(
+test('pattern: automaton and engine agree', async () => {
+  await fc.assert(
     fc.property(expression, fc.array(names, { minLength: 5, maxLength: 20 }), (text, list) => {
       const engine = RE2JS.compile(text);
       const compiled = pattern(text);
@@ -45,8 +45,8 @@ test('pattern: automaton and engine agree', () => {
   );
 });
 
-test('pattern: every match has the prefix, the suffix and a possible last character', () => {
-  fc.assert(
+test('pattern: every match has the prefix, the suffix and a possible last character', async () => {
+  await fc.assert(
     fc.property(expression, names, (text, name) => {
       const { prefix, suffix, matches, mayEndLike } = pattern(text);
       assert.ok(
@@ -65,8 +65,8 @@ const texts = fc.oneof(
   names.map((name) => `.*${name}`),
 );
 
-test('matcher: finds the same patterns as trying all of them', () => {
-  fc.assert(
+test('matcher: finds the same patterns as trying all of them', async () => {
+  await fc.assert(
     fc.property(fc.array(texts, { maxLength: 12 }), fc.array(names, { maxLength: 10 }), (list, some) => {
       const items = list.map((text) => ({ pattern: pattern(text) }));
       const matcher = createMatcher(items);
@@ -86,12 +86,12 @@ test('matcher: finds the same patterns as trying all of them', () => {
 
 const legal = /^[a-z0-9](?:[a-z0-9-]*[a-z0-9])?$/;
 
-test('shortest name: the patterns allow it and no shorter one', () => {
+test('shortest name: the patterns allow it and no shorter one', async () => {
   const short = ['', 'a', 'b', 'c', '0', '-'];
   const small = short
     .flatMap((x) => short.flatMap((y) => short.map((z) => x + y + z)))
     .filter((name) => legal.test(name));
-  fc.assert(
+  await fc.assert(
     fc.property(expression, expression, (a, b) => {
       const [first, second] = [pattern(a), pattern(b)];
       const example = shortestName([first.automaton!], [second.automaton!]);

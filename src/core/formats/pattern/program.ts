@@ -55,7 +55,7 @@ const anySymbol: readonly boolean[] = Array.from(alphabet, () => true);
 /** A text that every match begins with. It may be shorter than possible. */
 export function requiredPrefix({ start, steps }: Program): string {
   let prefix = '';
-  for (let at = start; prefix.length < 63; ) {
+  for (let at = start; prefix.length < 63;) {
     const step = steps[at];
     if (step?.kind === 'symbol') {
       const symbol = singleSymbol(step.accepts);
@@ -72,7 +72,7 @@ export function requiredPrefix({ start, steps }: Program): string {
 export function requiredSuffix({ start, steps }: Program): string {
   const sources = sourcesOf(steps);
   let suffix = '';
-  for (let at = steps.findIndex(({ kind }) => kind === 'match'); at !== start && suffix.length < 63; ) {
+  for (let at = steps.findIndex(({ kind }) => kind === 'match'); at !== start && suffix.length < 63;) {
     const [source, second] = sources.get(at) ?? [];
     const step = source === undefined ? undefined : steps[source];
     if (source === undefined || second !== undefined || step === undefined) return suffix;
@@ -89,7 +89,7 @@ export function requiredSuffix({ start, steps }: Program): string {
 /** For each symbol, whether a match may end with it. */
 export function lastSymbols({ steps }: Program): readonly boolean[] {
   const ending = steps.map(({ kind }) => kind === 'match');
-  for (let grew = true; grew; ) {
+  for (let grew = true; grew;) {
     grew = false;
     for (const [at, step] of steps.entries()) {
       const leads = step.kind !== 'symbol' && targetsOf(step).some((target) => ending[target] === true);

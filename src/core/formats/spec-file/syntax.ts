@@ -1,6 +1,6 @@
 // Turns errors of the YAML parser into messages for people who edit rollouts.yml. The most frequent cause is an unquoted pattern that starts with
 // `*` or `[`, for which the parser only reports an unresolved alias.
-import type { Document, LineCounter, YAMLParseError, YAMLWarning } from 'yaml';
+import type { Document, LineCounter, YAMLError } from 'yaml';
 import type { Problem } from '../../std/errors.ts';
 
 const quoteIt = 'quote the pattern';
@@ -53,7 +53,7 @@ export function syntaxProblems(
 }
 
 /** Several unclosed brackets give the same error at the same place. */
-function firstOfEachPlace<T extends YAMLParseError | YAMLWarning>(errors: readonly T[]): readonly T[] {
+function firstOfEachPlace(errors: readonly YAMLError[]): readonly YAMLError[] {
   return [...Map.groupBy(errors, ({ pos }) => pos[0]).values()].flatMap(([first]) => first ?? []);
 }
 
@@ -84,12 +84,12 @@ function lineOf(text: string, at: number): number {
   return text.slice(0, at).split('\n').length;
 }
 
-function place({ pos }: YAMLParseError | YAMLWarning, lines: LineCounter): { line: number; column: number } {
+function place({ pos }: YAMLError, lines: LineCounter): { line: number; column: number } {
   const { line, col } = lines.linePos(pos[0]);
   return { line, column: col };
 }
 
-function explain(error: YAMLParseError | YAMLWarning, text: string): { message: string; hint?: string } {
+function explain(error: YAMLError, text: string): { message: string; hint?: string } {
   const message = error.message.replace(/\s+/g, ' ');
   const lineStart = text.lastIndexOf('\n', error.pos[0] - 1) + 1;
   const bracket = /^\s*[[{&!|>%@`]/.test(text.slice(lineStart, error.pos[0] + 1));

@@ -20,7 +20,7 @@ export interface Scan {
 /** The time is linear in the number of fields, not in the number of bytes. */
 export function scan(bytes: Uint8Array): Scan {
   const fields: Field[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const next = fieldAt(bytes, at);
     if (typeof next === 'string') return { fields, end: next };
     fields.push(next.field);

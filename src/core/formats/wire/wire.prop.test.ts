@@ -32,14 +32,14 @@ function written(fields: readonly Field[]): Uint8Array {
   return writer.finish();
 }
 
-test('scan reads the fields that @bufbuild/protobuf writes', () => {
-  fc.assert(
+test('scan reads the fields that @bufbuild/protobuf writes', async () => {
+  await fc.assert(
     fc.property(fc.array(field), (fields) => assert.deepEqual(scan(written(fields)), { fields, end: 'whole' })),
   );
 });
 
-test('encodeFields writes the same bytes as @bufbuild/protobuf, and rewrite changes only one field', () => {
-  fc.assert(
+test('encodeFields writes the same bytes as @bufbuild/protobuf, and rewrite changes only one field', async () => {
+  await fc.assert(
     fc.property(fc.array(field), number, fc.uint8Array(), (fields, at, bytes) => {
       const message = written(fields);
       assert.deepEqual(encodeFields(fields), message);
@@ -56,8 +56,8 @@ test('encodeFields writes the same bytes as @bufbuild/protobuf, and rewrite chan
   );
 });
 
-test('the first part of a message has the first fields', () => {
-  fc.assert(
+test('the first part of a message has the first fields', async () => {
+  await fc.assert(
     fc.property(fc.array(field, { minLength: 1 }), fc.nat(), (fields, cut) => {
       const bytes = written(fields);
       const { fields: seen, end } = scan(bytes.subarray(0, cut % bytes.length));
@@ -69,13 +69,13 @@ test('the first part of a message has the first fields', () => {
   );
 });
 
-test('no input throws', () => {
-  fc.assert(fc.property(fc.uint8Array(), (bytes) => void [scan(bytes), readMessage(bytes)?.message(1)?.text(1)]));
+test('no input throws', async () => {
+  await fc.assert(fc.property(fc.uint8Array(), (bytes) => void [scan(bytes), readMessage(bytes)?.message(1)?.text(1)]));
 });
 
-test('both implementations read what the other one writes', () => {
+test('both implementations read what the other one writes', async () => {
   const texts = fc.record({ typeUrl: fc.string({ unit: 'grapheme' }), value: fc.uint8Array() });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, ({ typeUrl, value }) => {
       const any = fromBinary(AnySchema, encode([1, typeUrl], [2, value]));
       assert.deepEqual([any.typeUrl, any.value], [typeUrl, value]);
@@ -83,7 +83,7 @@ test('both implementations read what the other one writes', () => {
       assert.deepEqual([message?.text(1), message?.bytes(2) ?? new Uint8Array(0)], [typeUrl, value]);
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.maxSafeInteger(), fc.integer(), (seconds, nanos) => {
       const duration = fromBinary(DurationSchema, encode([1, seconds], [2, nanos]));
       assert.deepEqual([duration.seconds, duration.nanos], [BigInt(seconds), nanos]);

@@ -58,9 +58,9 @@ const pairs = fc
     ),
   );
 
-test('texts that were read before do not change results', () => {
+test('texts that were read before do not change results', async () => {
   const known: KnownText[] = [];
-  fc.assert(
+  await fc.assert(
     fc.property(pairs, (texts) => {
       for (const text of [...texts, ...texts])
         assert.deepEqual(

@@ -43,8 +43,7 @@ export interface Sources {
 
 /** A value, or the reason why it is missing. */
 export type Lookup<T> =
-  | { readonly found: true; readonly value: T }
-  | { readonly found: false; readonly message: string };
+  { readonly found: true; readonly value: T } | { readonly found: false; readonly message: string };
 
 export function findObject(sources: Sources, kind: KeyedFiles['kind'], name: string): Lookup<KeyedFiles> {
   const { namespace } = sources.facts;

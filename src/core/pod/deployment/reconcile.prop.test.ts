@@ -10,33 +10,39 @@ const share = fc.oneof(
   fc.integer({ min: 0, max: 100 }).map((n) => `${n}%`),
 );
 
-test('a roll-out stays within maxSurge and maxUnavailable and ends with only new pods', () => {
-  fc.assert(
-    fc.property(fc.nat(8), share, share, fc.infiniteStream(fc.nat(5)), (replicas, maxSurge, maxUnavailable, dice) => {
-      const strategy = { rollingUpdate: { maxSurge, maxUnavailable } };
-      const parsed = parseDeployment({ replicas, strategy, selector: {}, template: { spec: {} } });
-      assert.equal(parsed.kind, 'valid');
-      if (parsed.kind !== 'valid') return;
-      const { spec } = parsed;
-      const budget = budgetOf(spec);
-      let pods: Replica[] = Array.from({ length: replicas }, (_, index) => pod(`o${index}`, 'o', 'ready'));
-      let sets: readonly ReplicaSet[] = [{ hash: 'o', desired: replicas }];
-      for (let round = 0; round < 400; round++) {
-        const decision = reconcile({ spec, hash: 'n', sets, replicas: pods, nowMs: round });
-        if (decision.status.complete) return;
-        ({ sets } = decision);
-        const before = pods.filter(({ at }) => at === 'ready').length;
-        pods = pods.filter(({ name }) => !decision.remove.includes(name));
-        pods.push(...decision.create.map((hash, index) => pod(`${hash}${round}-${index}`, hash, 'starting')));
-        const ready = pods.filter(({ at }) => at === 'ready').length;
-        assert.ok(pods.length <= replicas + budget.maxSurge, 'surge');
-        assert.ok(ready === before || ready >= replicas - budget.maxUnavailable, 'availability');
-        const waiting = pods.filter(({ at }) => at === 'starting');
-        const chosen = waiting[dice.next().value % Math.max(1, waiting.length)];
-        pods = pods.map((one) => (one === chosen ? { ...one, at: 'ready', readySinceMs: 0 } : one));
-      }
-      assert.fail('the roll-out never ended');
-    }),
+test('a roll-out stays within maxSurge and maxUnavailable and ends with only new pods', async () => {
+  await fc.assert(
+    fc.property(
+      fc.nat(8),
+      share,
+      share,
+      fc.iterator(fc.nat(5), { minLength: Infinity }),
+      (replicas, maxSurge, maxUnavailable, dice) => {
+        const strategy = { rollingUpdate: { maxSurge, maxUnavailable } };
+        const parsed = parseDeployment({ replicas, strategy, selector: {}, template: { spec: {} } });
+        assert.equal(parsed.kind, 'valid');
+        if (parsed.kind !== 'valid') return;
+        const { spec } = parsed;
+        const budget = budgetOf(spec);
+        let pods: Replica[] = Array.from({ length: replicas }, (_, index) => pod(`o${index}`, 'o', 'ready'));
+        let sets: readonly ReplicaSet[] = [{ hash: 'o', desired: replicas }];
+        for (let round = 0; round < 400; round++) {
+          const decision = reconcile({ spec, hash: 'n', sets, replicas: pods, nowMs: round });
+          if (decision.status.complete) return;
+          ({ sets } = decision);
+          const before = pods.filter(({ at }) => at === 'ready').length;
+          pods = pods.filter(({ name }) => !decision.remove.includes(name));
+          pods.push(...decision.create.map((hash, index) => pod(`${hash}${round}-${index}`, hash, 'starting')));
+          const ready = pods.filter(({ at }) => at === 'ready').length;
+          assert.ok(pods.length <= replicas + budget.maxSurge, 'surge');
+          assert.ok(ready === before || ready >= replicas - budget.maxUnavailable, 'availability');
+          const waiting = pods.filter(({ at }) => at === 'starting');
+          const chosen = waiting[dice.next().value % Math.max(1, waiting.length)];
+          pods = pods.map((one) => (one === chosen ? { ...one, at: 'ready', readySinceMs: 0 } : one));
+        }
+        assert.fail('the roll-out never ended');
+      },
+    ),
     { numRuns: 200 },
   );
 });

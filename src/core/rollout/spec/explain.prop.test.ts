@@ -13,12 +13,12 @@ function read(shares: readonly (readonly [string, number])[]): Rollouts {
   return rollouts.value;
 }
 
-test('explain: a namespace moves at exactly the share that is shown, with any lock', () => {
+test('explain: a namespace moves at exactly the share that is shown, with any lock', async () => {
   const cuts = fc
     .tuple(fc.integer({ min: 1, max: 9_998 }), fc.integer({ min: 1, max: 9_998 }))
     .filter(([a, b]) => a !== b);
   const ages = fc.constantFrom('none', 'old', 'current');
-  fc.assert(
+  await fc.assert(
     fc.property(cuts, cuts, fc.string({ maxLength: 9 }), ages, (first, second, name, age) => {
       const split = (cut: readonly [number, number]): [string, number][] => {
         const [low, high] = [Math.min(...cut), Math.max(...cut)];

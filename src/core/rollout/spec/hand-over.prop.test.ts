@@ -20,8 +20,8 @@ function owned(runs: readonly Run[], revision: string): number {
   return runs.reduce((sum, run) => sum + (run.revision === revision ? run.to - run.from : 0), 0);
 }
 
-test('hand-over: shares are exact, and as few slots as possible move', () => {
-  fc.assert(
+test('hand-over: shares are exact, and as few slots as possible move', async () => {
+  await fc.assert(
     fc.property(paths, ([first = new Map<string, number>(), ...rest]) => {
       let runs = layOut(first);
       for (const quota of rest) {
@@ -43,8 +43,8 @@ test('hand-over: shares are exact, and as few slots as possible move', () => {
   );
 });
 
-test('hand-over: with two revisions, the result is the same as without a lock', () => {
-  fc.assert(
+test('hand-over: with two revisions, the result is the same as without a lock', async () => {
+  await fc.assert(
     fc.property(
       fc.array(quotas(['1-24', '1-25']), { minLength: 1 }),
       ([first = new Map<string, number>(), ...rest]) => {
@@ -58,8 +58,8 @@ test('hand-over: with two revisions, the result is the same as without a lock', 
   );
 });
 
-test('hand-over: adding and removing a third revision restores the old owners', () => {
-  fc.assert(
+test('hand-over: adding and removing a third revision restores the old owners', async () => {
+  await fc.assert(
     fc.property(quotas(['1-24', '1-25']), fc.nat(100), fc.nat(100), (quota, a, b) => {
       const start = layOut(quota);
       const [old, young] = [quota.get('1-24') ?? 0, quota.get('1-25') ?? 0];

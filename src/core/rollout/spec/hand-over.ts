@@ -59,7 +59,7 @@ function give(runs: readonly Run[], surplus: number, needs: Map<string, number>)
 /** Removes `amount` units from one end of `remaining`, which is sorted, and returns them. */
 function take(remaining: Run[], amount: number, end: 'top' | 'bottom'): Run[] {
   const taken: Run[] = [];
-  for (let left = amount; left > 0; ) {
+  for (let left = amount; left > 0;) {
     const run = end === 'top' ? remaining.pop() : remaining.shift();
     if (run === undefined) break;
     const size = Math.min(left, run.to - run.from);

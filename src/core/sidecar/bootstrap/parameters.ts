@@ -94,12 +94,7 @@ function discoveryOf({ node, type, deltaXds }: BootstrapSources): {
 }
 
 type FeatureFlag =
-  | 'logAsJson'
-  | 'statsCompression'
-  | 'metricsLocalhostOnly'
-  | 'statusProxyProtocol'
-  | 'selfDiscovery'
-  | 'loadStats';
+  'logAsJson' | 'statsCompression' | 'metricsLocalhostOnly' | 'statusProxyProtocol' | 'selfDiscovery' | 'loadStats';
 
 function featureFlags({
   node,

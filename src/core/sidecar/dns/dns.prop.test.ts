@@ -26,8 +26,8 @@ const name = fc
   .filter(isName);
 const few = { numRuns: 300 };
 
-test('a written name can be read again, with any names before it', () => {
-  fc.assert(
+test('a written name can be read again, with any names before it', async () => {
+  await fc.assert(
     fc.property(fc.array(name, { minLength: 1, maxLength: 6 }), (names) => {
       const out: number[] = [];
       const pointers = new Map<string, number>();
@@ -69,8 +69,8 @@ const hostile = fc.oneof(
     .map((rest) => Uint8Array.from([0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, ...rest])),
 );
 
-test('no input throws or loops, and every reply is valid and short enough', () => {
-  fc.assert(
+test('no input throws or loops, and every reply is valid and short enough', async () => {
+  await fc.assert(
     fc.property(hostile, (bytes) => {
       const received = readQuery(bytes);
       if (received.kind === 'refused') assert.ok(readMessageText(received.reply));
@@ -88,14 +88,14 @@ test('no input throws or loops, and every reply is valid and short enough', () =
   );
 });
 
-test('a truncated reply is valid, short enough, and has the first records', () => {
+test('a truncated reply is valid, short enough, and has the first records', async () => {
   const record = fc.tuple(name, fc.constantFrom(4, 16)).map(([owner, length]) => ({
     kind: 'address' as const,
     owner,
     ttlSeconds: 30,
     bytes: new Uint8Array(length).fill(length),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(
       name,
       fc.array(record, { maxLength: 20 }),

@@ -29,7 +29,7 @@ export function readName(bytes: Uint8Array, offset: number): ReadName | undefine
   let end: number | undefined;
   let before = offset;
   let pointers = 0;
-  for (let at = offset; ; ) {
+  for (let at = offset; ;) {
     const head = bytes[at];
     if (head === undefined) return undefined;
     if (head === 0) return { name: name === '' ? '.' : name, end: end ?? at + 1 };

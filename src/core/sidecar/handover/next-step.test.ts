@@ -122,8 +122,8 @@ test('connections that do not end keep the old proxy until the limit', () => {
 
 const serves = (pod: Pod): boolean => [pod.own, ...pod.bridges].some(({ isReady, isOpen }) => isReady && isOpen);
 
-test('whenever the bridge ends, the pod has a proxy that accepts connections at the end', () => {
-  fc.assert(
+test('whenever the bridge ends, the pod has a proxy that accepts connections at the end', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 60_000 }), fc.integer({ min: 0, max: 1 }), (bridgeDiesAtMs, active) => {
       const pod = podWithOldProxy();
       const { steps } = simulateHandover(pod, usualPolicy, { bridgeDiesAtMs, active });
@@ -133,8 +133,8 @@ test('whenever the bridge ends, the pod has a proxy that accepts connections at 
   );
 });
 
-test('a proxy accepts connections at every moment, and a later call finishes what a killed one has begun', () => {
-  fc.assert(
+test('a proxy accepts connections at every moment, and a later call finishes what a killed one has begun', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 40_000 }), { maxLength: 4 }), (ends) => {
       const pod = podWithOldProxy();
       const check = (now: Pod): void => assert.ok(serves(now), JSON.stringify(now));

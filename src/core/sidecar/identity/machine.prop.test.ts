@@ -34,8 +34,8 @@ const turn = fc.record({
   anchors: fc.option(fc.constantFrom('', 'a', 'b'), { nil: undefined, freq: 4 }),
 });
 
-test('there is always exactly one request or a next one, and expired certificates are dropped', () => {
-  fc.assert(
+test('there is always exactly one request or a next one, and expired certificates are dropped', async () => {
+  await fc.assert(
     fc.property(
       fc.array(turn, { minLength: 1, maxLength: 30 }),
       fc.boolean(),

@@ -16,9 +16,9 @@ const rows: readonly (readonly [name: string, texts: readonly string[], merged: 
 for (const [name, texts, merged] of rows)
   test(`roots: ${name}`, () => assert.equal(mergeRoots(texts), pemFile(merged.map(of))));
 
-test('the same set gives the same text, and merging again changes nothing', () => {
+test('the same set gives the same text, and merging again changes nothing', async () => {
   const names = fc.array(fc.constantFrom('a', 'b', 'c', 'd'), { maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(names, names, (one, other) => {
       const merged = mergeRoots([...one, ...other].map(of));
       assert.equal(mergeRoots([pemFile(other.map(of)), pemFile(one.map(of))]), merged);

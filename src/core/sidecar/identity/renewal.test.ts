@@ -56,12 +56,12 @@ for (const [failures, kind, leftMs, delay] of delays)
     assert.equal(retryDelayMs(failures, kind, leftMs, middle), delay);
   });
 
-test('renewals are spread over the jitter, and delays of retries stay within their limits', () => {
+test('renewals are spread over the jitter, and delays of retries stay within their limits', async () => {
   const random = prng('fleet');
   const life = { createdMs: 0, expiresMs: day };
   const times = Array.from({ length: 1000 }, () => renewAtMs({ graceRatio: 0.5, graceJitter: 0.01 }, life, random));
   assert.ok(Math.max(...times) - Math.min(...times) > 0.018 * day);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 60 }), fc.constantFrom('transient', 'permanent'), (failures, kind) => {
       const delay = retryDelayMs(failures, kind, undefined, random);
       assert.ok(delay >= 90 && delay <= 60_000);

@@ -171,13 +171,13 @@ function sent(stream: SecretStream, existing: ReadonlyMap<string, string>, nonce
   return onSent(stream, { nonce, versions: new Map(names.map((name) => [name, existing.get(name) ?? ''])) });
 }
 
-test('every subscription gets the newest version, and nothing else is sent', () => {
+test('every subscription gets the newest version, and nothing else is sent', async () => {
   const name = fc.constantFrom('a', 'b', 'c');
   const names = fc.uniqueArray(name, { maxLength: 3 });
   const rejection = fc.constantFrom(undefined, 'no');
   const request = fc.record({ names, unsubscribed: names, stale: fc.boolean(), rejection });
   const action = fc.oneof(fc.record({ change: name }), request);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('sotw', 'delta'), fc.array(action, { maxLength: 20 }), (variant, actions) => {
       let stream = newStream(variant);
       const existing = new Map<string, string>();

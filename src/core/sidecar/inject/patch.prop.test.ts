@@ -22,8 +22,8 @@ const json = fc
   }))
   .value.map((value) => JSON.parse(JSON.stringify(value)) as JsonValue);
 
-test('applying the difference of two values to the first gives the second', () => {
-  fc.assert(
+test('applying the difference of two values to the first gives the second', async () => {
+  await fc.assert(
     fc.property(json, json, (from, to) => {
       const operations = structuredClone(diff(from, to));
       assert.deepEqual(applyPatch(structuredClone(from), operations), to);
@@ -32,8 +32,8 @@ test('applying the difference of two values to the first gives the second', () =
   );
 });
 
-test('equal values have no operations', () => {
-  fc.assert(
+test('equal values have no operations', async () => {
+  await fc.assert(
     fc.property(json, (value) => assert.deepEqual(diff(value, structuredClone(value)), [])),
     { numRuns: 100 },
   );
@@ -46,10 +46,10 @@ test('adding a container before others is one operation', () => {
   ]);
 });
 
-test('an item with a name keeps the fields that the compared values lack', () => {
+test('an item with a name keeps the fields that the compared values lack', async () => {
   const names = fc.shuffledSubarray(['a', 'b', 'c', 'd']);
   const listOf = (list: readonly string[]) => list.map((name) => ({ name }));
-  fc.assert(
+  await fc.assert(
     fc.property(names, names, (from, to) => {
       const itemOf = (name: string): JsonValue => (from.includes(name) ? { name, future: name } : { name });
       assert.deepEqual(applyPatch(from.map(itemOf), diff(listOf(from), listOf(to))), to.map(itemOf));
@@ -68,6 +68,6 @@ const tokens: readonly (readonly [key: string, token: string])[] = [
 for (const [key, token] of tokens)
   test(`the token of ${JSON.stringify(key)} is ${token}`, () => assert.equal(escapeSegment(key), token));
 
-test('unescaping an escaped token gives the key', () => {
-  fc.assert(fc.property(fc.string(), (key) => assert.equal(unescapeSegment(escapeSegment(key)), key)));
+test('unescaping an escaped token gives the key', async () => {
+  await fc.assert(fc.property(fc.string(), (key) => assert.equal(unescapeSegment(escapeSegment(key)), key)));
 });

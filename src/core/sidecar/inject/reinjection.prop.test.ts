@@ -47,8 +47,8 @@ const injectable = fc.tuple(pods, fc.boolean(), fc.boolean()).filter(([pod, nati
   }
 });
 
-test('injecting a pod a second time does not change it', () => {
-  fc.assert(
+test('injecting a pod a second time does not change it', async () => {
+  await fc.assert(
     fc.property(injectable, ([pod, native]) => {
       const once = run(pod, native);
       assert.deepEqual(run(once, native), once);
@@ -57,8 +57,8 @@ test('injecting a pod a second time does not change it', () => {
   );
 });
 
-test('injection with another revision or sidecar type replaces the first one completely', () => {
-  fc.assert(
+test('injection with another revision or sidecar type replaces the first one completely', async () => {
+  await fc.assert(
     fc.property(injectable, ([pod, native, other]) => {
       const direct = run(pod, other, two);
       const after = run(run(pod, native), other, two);
@@ -85,8 +85,8 @@ for (const volume of userVolumes)
     );
   });
 
-test('the result is in canonical form', () => {
-  fc.assert(
+test('the result is in canonical form', async () => {
+  await fc.assert(
     fc.property(injectable, ([pod, native]) => {
       const once = run(pod, native);
       assert.deepEqual(normalize(wholePod(), once, ''), once);
@@ -96,8 +96,8 @@ test('the result is in canonical form', () => {
 });
 
 // A canonical pod shares the most parts with the result. A change to one of them would be missing in the patch.
-test('an injection does not change the parts that it shares with the given pod', () => {
-  fc.assert(
+test('an injection does not change the parts that it shares with the given pod', async () => {
+  await fc.assert(
     fc.property(injectable, fc.constantFrom('fairway', 'istio'), ([pod, native, other], compat) => {
       for (const given of [normalize(wholePod(), pod, ''), run(pod, native)]) {
         const text = JSON.stringify(given);

@@ -65,8 +65,8 @@ function walk(policy: ProxyPolicy, steps: readonly (readonly [number, ProxyInput
 
 const order: readonly ProxyState['at'][] = ['starting', 'serving', 'draining', 'stopping', 'exited'];
 
-test('states only advance, a terminating proxy stays terminating, and it exits once', () => {
-  fc.assert(
+test('states only advance, a terminating proxy stays terminating, and it exits once', async () => {
+  await fc.assert(
     fc.property(settings, moves, (drainSettings, steps) => {
       const seen = walk(proxyPolicy(drainSettings), steps);
       for (const { before, after } of seen) {
@@ -79,8 +79,8 @@ test('states only advance, a terminating proxy stays terminating, and it exits o
   );
 });
 
-test("in every state, Envoy's exit leads to `exited`, with 0 if the agent stopped Envoy and with Envoy's code otherwise", () => {
-  fc.assert(
+test("in every state, Envoy's exit leads to `exited`, with 0 if the agent stopped Envoy and with Envoy's code otherwise", async () => {
+  await fc.assert(
     fc.property(settings, moves, (drainSettings, steps) => {
       const policy = proxyPolicy(drainSettings);
       const { after: last, nowMs } = walk(policy, [[0, { kind: 'tick' }], ...steps]).at(-1) as Transition;
@@ -93,8 +93,8 @@ test("in every state, Envoy's exit leads to `exited`, with 0 if the agent stoppe
   );
 });
 
-test('there is at most one drain request, and signals are sent only while stopping', () => {
-  fc.assert(
+test('there is at most one drain request, and signals are sent only while stopping', async () => {
+  await fc.assert(
     fc.property(settings, moves, (drainSettings, steps) => {
       const trail = walk(proxyPolicy(drainSettings), steps).flatMap(({ effects, after }) =>
         effects.map((effect) => ({ effect, after })),
@@ -107,8 +107,8 @@ test('there is at most one drain request, and signals are sent only while stoppi
   );
 });
 
-test('a tick at its due time changes something, a tick before it changes nothing', () => {
-  fc.assert(
+test('a tick at its due time changes something, a tick before it changes nothing', async () => {
+  await fc.assert(
     fc.property(settings, moves, (drainSettings, steps) => {
       const policy = proxyPolicy(drainSettings);
       for (const { after, nowMs } of walk(policy, steps)) {
@@ -150,8 +150,8 @@ function sigtermSeconds({ inputs }: Scenario): number {
   return inputs.find(([, { kind }]) => kind === 'terminate')?.[0] ?? 0;
 }
 
-test('with a deadline the agent exits in time and with 0, for all counters and applications', () => {
-  fc.assert(
+test('with a deadline the agent exits in time and with 0, for all counters and applications', async () => {
+  await fc.assert(
     fc.property(settings, scenarios, (drainSettings, scenario) => {
       const { exitOnZero, deadlineMs = exitOnZero === 'off' ? undefined : 25_000 } = drainSettings;
       const policy = proxyPolicy({ ...drainSettings, deadlineMs, compat: 'none', without: [] });
@@ -164,8 +164,8 @@ test('with a deadline the agent exits in time and with 0, for all counters and a
   );
 });
 
-test('only the deadline shortens the minimum drain, and Envoy runs until the application that it waits for has exited', () => {
-  fc.assert(
+test('only the deadline shortens the minimum drain, and Envoy runs until the application that it waits for has exited', async () => {
+  await fc.assert(
     fc.property(settings, scenarios, (drainSettings, scenario) => {
       const policy = proxyPolicy({ ...drainSettings, compat: 'none', without: [], deadlineMs: 3_000_000 });
       const { exitSeconds = Infinity, trace } = simulateProxy(policy, scenario);
@@ -188,8 +188,8 @@ const activity = fc.record({
   pollMs: fc.integer({ min: 0, max: 400 }),
 });
 
-test('the agent exits within a second of the last request, and polls take at most a tenth of the time of Envoy', () => {
-  fc.assert(
+test('the agent exits within a second of the last request, and polls take at most a tenth of the time of Envoy', async () => {
+  await fc.assert(
     fc.property(activity, fc.constantFrom('connections', 'requests'), ({ endsAtMs, pollMs }, exitOnZero) => {
       const polls: number[] = [];
       const { exitSeconds = Infinity } = simulateProxy(zeroDrainPolicy({ exitOnZero }), {
@@ -212,8 +212,8 @@ test('the agent exits within a second of the last request, and polls take at mos
   );
 });
 
-test('with --compat istio polls are one second apart, and the first zero ends the drain', () => {
-  fc.assert(
+test('with --compat istio polls are one second apart, and the first zero ends the drain', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(2), { minLength: 1, maxLength: 12 }), fc.nat(900), (counts, pollMs) => {
       const polls: number[] = [];
       const { exitSeconds = Infinity } = simulateProxy(zeroDrainPolicy({ compat: 'istio' }), {
@@ -246,8 +246,8 @@ function zeroDrainPolicy(more: Partial<DrainSettings>): ProxyPolicy {
   return proxyPolicy({ ...zero, ...rest, ...more });
 }
 
-test('with --compat istio there is no dialling and no deadline, and the agent exits with 0', () => {
-  fc.assert(
+test('with --compat istio there is no dialling and no deadline, and the agent exits with 0', async () => {
+  await fc.assert(
     fc.property(settings, moves, (drainSettings, steps) => {
       const seen = walk(proxyPolicy({ ...drainSettings, compat: 'istio' }), steps);
       for (const { effects } of seen)

@@ -3,8 +3,7 @@ import { asObject } from '../../std/json.ts';
 import { reservedPorts } from '../../workload/index.ts';
 
 type PodPorts =
-  | { readonly kind: 'ports'; readonly tcp: readonly number[] }
-  | { readonly kind: 'invalid'; readonly problem: string };
+  { readonly kind: 'ports'; readonly tcp: readonly number[] } | { readonly kind: 'invalid'; readonly problem: string };
 
 export const podPortsVariable = 'ISTIO_META_POD_PORTS';
 

@@ -11,8 +11,7 @@ export interface Latches {
 
 /** The answer of Envoy's admin port to `configQuery` or `liveQuery`. */
 export type StatsAnswer =
-  | { readonly kind: 'body'; readonly text: string }
-  | { readonly kind: 'failed'; readonly problem: string };
+  { readonly kind: 'body'; readonly text: string } | { readonly kind: 'failed'; readonly problem: string };
 
 export interface ReadinessFacts {
   readonly terminating: boolean;

@@ -18,7 +18,7 @@ const block = 512;
  * incomplete. Not a copy.
  */
 export function fileInTar(tar: Uint8Array, name: string | undefined): Uint8Array | undefined {
-  for (let at = 0; at + block <= tar.length && tar[at] !== 0; ) {
+  for (let at = 0; at + block <= tar.length && tar[at] !== 0;) {
     const path = textAt(tar, at, 100);
     const size = Number.parseInt(textAt(tar, at + 124, 12), 8);
     if (!Number.isSafeInteger(size) || size < 0) return undefined;

@@ -103,8 +103,8 @@ for (const [fields, passes] of failures) {
   });
 }
 
-test('no input throws', () => {
-  fc.assert(fc.property(fc.uint8Array(), (bytes) => assert.ok(readExtension(bytes).kind !== 'remote')));
+test('no input throws', async () => {
+  await fc.assert(fc.property(fc.uint8Array(), (bytes) => assert.ok(readExtension(bytes).kind !== 'remote')));
 });
 
 test('cache keys of modules, and which modules are pulled again', () => {
@@ -219,7 +219,7 @@ function tarOf(...files: readonly (readonly [name: string, content: string, kind
   return Buffer.concat([...blocks, Buffer.alloc(1024)]);
 }
 
-test('files are found in archives, and formats are detected', () => {
+test('files are found in archives, and formats are detected', async () => {
   const tar = tarOf(['dir/', '', '5'], ['a.txt', 'x'.repeat(600)], ['deep/plugin.wasm', 'module']);
   const found = (name: string | undefined): string | undefined => {
     const file = fileInTar(tar, name);
@@ -234,7 +234,7 @@ test('files are found in archives, and formats are detected', () => {
   assert.equal(detectFormat(Uint8Array.of(0x1f, 0x8b, 8)), 'gzip');
   assert.equal(detectFormat(Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0)), 'wasm');
   assert.equal(detectFormat(Uint8Array.of(0, 0x61, 0x73, 0x6d)), 'unknown');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 2000 }), (bytes) => void [fileInTar(bytes, undefined), detectFormat(bytes)]),
   );
 });

@@ -114,7 +114,7 @@ test('each type has its route', () => {
   );
 });
 
-test('the agent requests each of its types once per stream, and never before Envoy requests listeners', () => {
+test('the agent requests each of its types once per stream, and never before Envoy requests listeners', async () => {
   const input = fc.oneof(
     fc
       .tuple(fc.constantFrom(cds, lds, ecds), fc.constantFrom('', '1'))
@@ -122,7 +122,7 @@ test('the agent requests each of its types once per stream, and never before Env
     fc.constantFrom<StreamInput>({ kind: 'health', health: healthy }, { kind: 'health', health: unhealthy }),
   );
   const asksForListeners = (each: StreamInput): boolean => each.kind === 'requested' && each.request.typeUrl === lds;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(input), (inputs) => {
       const opens = inputs.findIndex(asksForListeners);
       let state = initialStream;

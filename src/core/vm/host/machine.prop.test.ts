@@ -123,8 +123,8 @@ function perform(machine: ReturnType<typeof newMachine>, next: Event): void {
   else machine[next.kind]();
 }
 
-test('from its first proxy on, the machine always has one that accepts connections', () => {
-  fc.assert(
+test('from its first proxy on, the machine always has one that accepts connections', async () => {
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 240, size: 'max' }), (events) => {
       const machine = newMachine();
       for (const each of events) {
@@ -139,8 +139,8 @@ test('from its first proxy on, the machine always has one that accepts connectio
   );
 });
 
-test('without further faults, the machine gets the requested revision', () => {
-  fc.assert(
+test('without further faults, the machine gets the requested revision', async () => {
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 160, size: 'max' }), (events) => {
       const machine = newMachine();
       for (const each of events) perform(machine, each);

@@ -375,8 +375,8 @@ const properties: Readonly<Record<string, Property>> = {
 };
 
 for (const [name, property] of Object.entries(properties)) {
-  test(`property: ${name}`, () => {
-    fc.assert(
+  test(`property: ${name}`, async () => {
+    await fc.assert(
       fc.property(plan, (example) => property(simulatePlan(example), example)),
       { numRuns: 60 },
     );

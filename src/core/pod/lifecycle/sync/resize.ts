@@ -21,8 +21,7 @@ export interface NodeRoom {
 }
 
 export type ResizeAdmission =
-  | { readonly kind: 'admitted' }
-  | { readonly kind: 'Deferred' | 'Infeasible'; readonly message: string };
+  { readonly kind: 'admitted' } | { readonly kind: 'Deferred' | 'Infeasible'; readonly message: string };
 
 /** A request above the node's total is Infeasible; one above what is free now is Deferred. */
 export function resizeAdmission(spec: PodSpec, { allocatable, available }: NodeRoom): ResizeAdmission {

@@ -41,7 +41,7 @@ export function simulateProxy(policy: ProxyPolicy, scenario: Scenario, limitSeco
   const events: ProxyEvent[] = [];
   const answer = answers(scenario);
   let [state, effects] = beginProxy(policy, 0);
-  for (let nowMs = 0; nowMs <= limitSeconds * 1000; ) {
+  for (let nowMs = 0; nowMs <= limitSeconds * 1000;) {
     for (const effect of effects) {
       if (effect.kind === 'log') events.push(effect.event);
       else if (!isQuietPoll(scenario, effect)) trace.push(`${nowMs / 1000} ${effectText(effect)}`);
