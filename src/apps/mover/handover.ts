@@ -190,6 +190,7 @@ export class Handover {
       enter: (each) => this.#context.gate.enter(each, this.#move.isRescue),
       announce: (each, isAnnounced) => this.#changes.announceRestart(each, isAnnounced),
       judgeAgent: () => this.#watch.judgeAgent(),
+      nowMs: this.#context.nowMs,
     });
   }
 }

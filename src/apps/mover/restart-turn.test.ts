@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { hasRivals, type Pod, recordOf } from '../../core/sidecar/handover/index.ts';
+import { announcement, hasRivals, type Pod, recordOf } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { moverKey } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { movePod } from './move-pod.ts';
-import { RestartGate } from './restart-gate.ts';
+import { type Permission, RestartGate } from './restart-gate.ts';
+import { askForTurn } from './restart-turn.ts';
 import { SimulatedPod } from './testing/simulated-pod.ts';
 
 /** A call that moves one of two replicas. It lists both, and each request lets the other call take a step. */
@@ -44,7 +45,7 @@ test('two calls that run in step restart the proxies of two replicas one after t
 function moving(name: string, isOfMover: boolean, call?: string): Pod {
   const proxy = { revision: 'a', image: 'a' };
   const record = { 'fairway.dev/moved-proxy': JSON.stringify({ ...proxy, from: proxy, call }) };
-  const annotations = { ...record, ...(isOfMover && { [moverKey]: 'x' }) };
+  const annotations = { ...record, [moverKey]: isOfMover ? 'moving' : 'bridged' };
   return { metadata: { name, annotations }, spec: { containers: [] } };
 }
 
@@ -57,3 +58,28 @@ for (const [what, pod, other, expected] of [
 ] as const)
   test(`the restart of ${what} is ${expected ? '' : 'not '}announced`, () =>
     assert.equal(hasRivals(pod, [pod, other]), expected));
+
+const contested: Permission = { kind: 'now', isContested: true };
+const behind = (busy: string): Permission => ({ kind: 'later', until: '', busy });
+
+for (const [what, ageMs, permission, expected] of [
+  ['is not written again while it is recent', 29_000, contested, []],
+  ['is renewed before other calls ignore it', 31_000, contested, [true]],
+  ['is withdrawn for a pod with an earlier name', 1000, behind('a'), [false]],
+  ['stays for a pod with a later name', 1000, behind('c'), []],
+] as const)
+  test(`an announcement ${what}`, async () => {
+    const pod = moving('b', false, '1');
+    const announced = { ...pod, metadata: { name: 'b', annotations: announcement(pod, 0) } };
+    const writes: boolean[] = [];
+    await askForTurn(announced, {
+      enter: () => Promise.resolve(permission),
+      announce: async (each, isWanted) => {
+        writes.push(isWanted);
+        return each;
+      },
+      judgeAgent: () => 'works',
+      nowMs: () => ageMs,
+    });
+    assert.deepEqual(writes, expected);
+  });

@@ -1,5 +1,5 @@
 // Asks whether a pod may restart its proxy now, also if another call asks for another replica in the same moment.
-import type { Pod } from '../../core/sidecar/handover/index.ts';
+import { isAnnounced, type Pod, recordOf } from '../../core/sidecar/handover/index.ts';
 import type { PodWatch } from './pod-watch.ts';
 import type { Permission } from './restart-gate.ts';
 
@@ -12,8 +12,9 @@ export interface Turn {
 interface Steps {
   readonly enter: (pod: Pod) => Promise<Permission>;
   /** Writes or removes the announcement, and returns the changed pod. */
-  readonly announce: (pod: Pod, isAnnounced: boolean) => Promise<Pod>;
+  readonly announce: (pod: Pod, isWanted: boolean) => Promise<Pod>;
   readonly judgeAgent: PodWatch['judgeAgent'];
+  readonly nowMs: () => number;
 }
 
 /** The pod must not stay on a bridge whose agent has failed, or may never get ready. */
@@ -26,12 +27,13 @@ export async function askForTurn(before: Pod, steps: Steps): Promise<Turn> {
 }
 
 /** A call announces the restart in its pod, and then reads the other pods again. So at least one of two calls sees the other. */
-async function askTwice(before: Pod, { enter, announce }: Steps): Promise<Turn> {
+async function askTwice(before: Pod, { enter, announce, nowMs }: Steps): Promise<Turn> {
   const first = await enter(before);
-  if (first.kind !== 'now' || first.isContested !== true) return { permission: first, pod: before };
-  const pod = await announce(before, true);
-  const permission = await enter(pod);
+  const mustAnnounce = first.kind === 'now' && first.isContested === true && !isAnnounced(before, nowMs());
+  const pod = mustAnnounce ? await announce(before, true) : before;
+  const permission = mustAnnounce ? await enter(pod) : first;
+  if (permission.kind === 'now' || recordOf(pod)?.announcedMs === undefined) return { permission, pod };
   // If both see each other, the pod with the first name keeps its announcement, and restarts first.
   const isFirst = permission.kind === 'later' && pod.metadata.name < (permission.busy ?? '');
-  return { permission, pod: permission.kind === 'now' || isFirst ? pod : await announce(pod, false) };
+  return { permission, pod: isFirst ? pod : await announce(pod, false) };
 }

@@ -2,6 +2,7 @@
 import { escapeControls } from '../../core/std/escape-controls.ts';
 import { findEndpointDefect } from './endpoint-defects.ts';
 import {
+  activeClusters,
   findLost,
   isSidecar,
   namesOf,
@@ -26,7 +27,6 @@ const hostPattern = /^ *"(?!\*"|outbound_\.)([^":]{1,256})",?$/gm;
 const anyHost: Query = [routesPath, /^ *"name": "(\*:\d{1,5})",?$/gm];
 const backendPattern = /^ *"(?:cluster|name)": "(outbound\|.{1,256})",?$/gm;
 const routedBackends: Query = [routesPath, backendPattern];
-const knownBackends: Query = ['/config_dump?resource=dynamic_active_clusters&mask=cluster.name', backendPattern];
 
 /** The end of a message about something that a gateway lacks on its way back. */
 export const ifDeleted =
@@ -56,7 +56,7 @@ async function findHost({ old, fresh }: Proxies): Promise<string | undefined> {
 /** Teams can share a host. The names of their routes differ between versions of Istio, but those of their backends do not. */
 async function findBackendDefect(proxies: Proxies): Promise<string | undefined> {
   const used = await namesOf(proxies.old, routedBackends);
-  const lost = (await findLost(proxies, routedBackends, used)) ?? (await findLost(proxies, knownBackends, used));
+  const lost = (await findLost(proxies, routedBackends, used)) ?? (await findLost(proxies, activeClusters, used));
   if (lost !== undefined)
     return `the new gateway sends no requests to ${escapeControls(lost)}, but the old one does; check that its istiod sees that Service and its routes, or try again if these have just changed`;
   return await findEndpointDefect(proxies, used);

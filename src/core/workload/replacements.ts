@@ -1,5 +1,6 @@
 // A copy of the configuration for the new revision replaces the one for the old revision. Its name differs only in numbers. Other names
 // count if the pods get as many objects as they lose. Each patch of an EnvoyFilter counts as an object.
+import { istiodConditions } from './added-labels.ts';
 import { boundPath } from './bound-config.ts';
 import { minorOf } from './istio-version.ts';
 import { type Labels, revisionKey } from './labels.ts';
@@ -77,5 +78,7 @@ function purposeOf(selecting: Selecting): string | undefined {
   const { path, versions, kind, namespace, effect = '', isTooLarge, limitsIstiod } = selecting;
   const isReplaceable = versions !== undefined || path === boundPath || limitsIstiod === true;
   if (isTooLarge === true || !isReplaceable) return undefined;
-  return `${namespace} ${versions?.applyTo ?? kind} ${stemOf({ name: effect })}`;
+  // These conditions are only assumed to match. So a copy for another cluster or node must not count.
+  const place = istiodConditions(selecting.selector).join();
+  return `${namespace} ${versions?.applyTo ?? kind} ${stemOf({ name: effect })} ${place}`;
 }

@@ -191,7 +191,7 @@ export class PodMover {
         }),
       );
     } catch (error) {
-      if (error instanceof UsageError) return { kind: 'stopped', because: error.message };
+      if (error instanceof UsageError) return { kind: 'stopped', because: withWayOut(error.message).because };
       throw error;
     }
   }

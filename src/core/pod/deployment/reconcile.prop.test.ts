@@ -37,7 +37,7 @@ test('a roll-out stays within maxSurge and maxUnavailable and ends with only new
           assert.ok(pods.length <= replicas + budget.maxSurge, 'surge');
           assert.ok(ready === before || ready >= replicas - budget.maxUnavailable, 'availability');
           const waiting = pods.filter(({ at }) => at === 'starting');
-          const chosen = waiting[dice.next().value % Math.max(1, waiting.length)];
+          const chosen = waiting[(dice.next().value ?? 0) % Math.max(1, waiting.length)];
           pods = pods.map((one) => (one === chosen ? { ...one, at: 'ready', readySinceMs: 0 } : one));
         }
         assert.fail('the roll-out never ended');

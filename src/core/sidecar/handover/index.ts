@@ -81,7 +81,7 @@ export {
   rollOutOf,
 } from './outdated-template.ts';
 export { type Collectors, listenersQuery, readCollectors, withoutCollectors } from './own-streams.ts';
-export { hasRivals } from './peers.ts';
+export { hasRivals, isAnnounced } from './peers.ts';
 export {
   bridgeStatusOf,
   bridgesOf,

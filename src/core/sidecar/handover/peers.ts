@@ -58,9 +58,15 @@ const restartMs = 60_000;
 
 /** Whether another call may restart a proxy in the same moment. Only one mover runs, and it knows its own restarts. */
 export function hasRivals({ metadata }: Pod, pods: readonly Pod[]): boolean {
-  const isOfMover = (each: Pod['metadata']): boolean => each.annotations?.[moverKey] !== undefined;
+  const isOfMover = (each: Pod['metadata']): boolean => each.annotations?.[moverKey] === 'moving';
   const others = pods.filter((each) => each.metadata.name !== metadata.name && recordOf(each)?.call !== undefined);
   return others.some((each) => !isOfMover(each.metadata) || !isOfMover(metadata));
+}
+
+/** Whether the pod has announced its restart, and other calls will respect that long enough for it to begin. */
+export function isAnnounced(pod: Pod, nowMs: number): boolean {
+  const { announcedMs } = recordOf(pod) ?? {};
+  return announcedMs !== undefined && Math.abs(nowMs - announcedMs) < restartMs / 2;
 }
 
 /** Whether another call, maybe of another machine, restarts its proxy just now. During the proxy's preStop hook, the pod is still ready. */

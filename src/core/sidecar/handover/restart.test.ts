@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod } from './pod.ts';
-import { restartPermission } from './restart.ts';
+import { entryObstacle, restartPermission } from './restart.ts';
 
 const labels = { app: 'web', tier: 'front' };
 const status = { conditions: [{ type: 'Ready', status: 'True' }] };
@@ -57,4 +57,14 @@ for (const [what, own] of [
 test('an ExternalName Service with a selector is not published', () => {
   const services = [{ metadata: { name: 'alias' }, spec: { type: 'ExternalName', selector: labels } }];
   assert.equal(restartPermission(pod, { ...state, pods: [pod], services }).kind, 'now');
+});
+
+test('a ServiceEntry for the pods of one node keeps only their bridges', () => {
+  const entry = {
+    metadata: { name: 'local' },
+    spec: { workloadSelector: { labels: { 'kubernetes.io/hostname': 'a' } } },
+  };
+  const isKept = (nodeName: string) =>
+    entryObstacle({ ...pod, spec: { ...pod.spec, nodeName } }, [entry]) !== undefined;
+  assert.deepEqual([isKept('a'), isKept('b')], [true, false]);
 });

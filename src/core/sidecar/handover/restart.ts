@@ -25,7 +25,6 @@ export interface Service {
   };
 }
 
-/** istiod sends requests only to the ready pods of its selector, and no setting changes that. */
 export interface ServiceEntry {
   readonly metadata: { readonly name: string };
   readonly spec?: { readonly workloadSelector?: { readonly labels?: Labels } };
@@ -52,7 +51,8 @@ export function servicesOf(pod: Pod, services: readonly Service[]): readonly Ser
  * @returns why the pod's own proxy must not restart; undefined if no ServiceEntry prevents it
  */
 export function entryObstacle(pod: Pod, entries: readonly ServiceEntry[]): string | undefined {
-  const { labels = {} } = pod.metadata;
+  const { nodeName } = pod.spec;
+  const labels = { ...pod.metadata.labels, ...(nodeName !== undefined && { 'kubernetes.io/hostname': nodeName }) };
   const maySelect = (matchLabels: Labels = {}): boolean =>
     Object.keys(matchLabels).length > 0 && selects(forPod({ matchLabels }, labels), labels);
   const entry = isPodReady(pod) && entries.find(({ spec }) => maySelect(spec?.workloadSelector?.labels));
