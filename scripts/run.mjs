@@ -3,7 +3,7 @@
 //   node scripts/run.mjs FILE.ts [ARG…]       run a file
 //   node scripts/run.mjs --bin NAME [ARG…]    run a tool of node_modules/.bin
 //
-// This file is JavaScript, so that an old Node can run it and say that it is too old.
+// This file is JavaScript, so that an old Node can run it and report that it is too old.
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

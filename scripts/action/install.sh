@@ -33,4 +33,5 @@ if [ ! -x "$folder/fairway" ]; then
   tar -xzf "$archive" fairway
   rm "$archive"
 fi
+"$folder/fairway" version >/dev/null || fail 'the executable does not start: it needs glibc 2.28 and libatomic (the package libatomic1 on Debian and Ubuntu)'
 printf 'executable=%s\n' "$folder/fairway" >>"$GITHUB_OUTPUT"

@@ -11,7 +11,7 @@ import packageJson from '../../package.json' with { type: 'json' };
 const top = mkdtempSync(join(tmpdir(), 'fairway-install-'));
 after(() => rmSync(top, { recursive: true }));
 const archive = 'fairway-linux-x64.tar.gz';
-writeFileSync(join(top, 'fairway'), '#!/bin/sh\necho works\n', { mode: 0o755 });
+writeFileSync(join(top, 'fairway'), '#!/bin/sh\necho works\nexit $CODE\n', { mode: 0o755 });
 execFileSync('tar', ['-czf', archive, 'fairway'], { cwd: top });
 const digest = createHash('sha256')
   .update(readFileSync(join(top, archive)))
@@ -54,6 +54,13 @@ test('action: the executable of its own version is downloaded once per job', () 
   assert.equal(calls, `${release}/SHA256SUMS\n${release}/${archive}\n`);
   assert.equal(execFileSync(output.replace('executable=', '').trim()).toString(), 'works\n');
   assert.equal(install({ RUNNER_TEMP: temp }).calls, '');
+});
+
+test('action: if the executable does not start, the error names its libraries', () => {
+  writeFileSync(join(top, 'SHA256SUMS'), `${digest}  ${archive}\n`);
+  const { status, stdout } = install({ CODE: '127' });
+  assert.equal(status, 2);
+  assert.match(stdout, /::error .*libatomic1/);
 });
 
 test('action: an executable with another checksum is not used', () => {

@@ -44,6 +44,7 @@ export function writeKrewManifest(folder: string, repository: string): void {
       homepage: `https://github.com/${repository}`,
       shortDescription: 'Upgrade an Istio mesh without losing requests',
       description,
+      caveats: 'On Linux, this plugin needs libatomic (the package libatomic1 on Debian and Ubuntu).',
       platforms: platforms.map(entryOf),
     },
   };

@@ -27,9 +27,11 @@ const notInlined = [
   'sigs.k8s.io/gateway-api',
 ];
 
-/** The linker would remove the debug information anyway. */
 export const compilerFlags = [
+  // These programs are released with Go 1.26. With the new HTTP/2 client of Go 1.27, Istio's agent would send its probes with HTTP/1.1.
+  '-tags=http2legacy',
   '-trimpath',
+  // The linker would remove the debug information anyway.
   '-gcflags=all=-dwarf=false',
   ...notInlined.map((path) => `-gcflags=${path}/...=-dwarf=false -l`),
 ] as const;

@@ -98,7 +98,7 @@ function reasonOf(cause: unknown): string {
 }
 
 function join(readable: Readable, writable: Writable): Duplex {
-  // The types of Node know this form only for web streams.
+  // Node's types allow this form only for web streams.
   return Duplex.from({ readable, writable } as never);
 }
 

@@ -61,7 +61,7 @@ function parseInSlices(socket: Socket, allowance: Allowance, cut: (socket: Socke
   });
 }
 
-/** Shorter pieces use up the credit, and longer ones restore it. */
+/** Shorter pieces use up the credit, and longer ones restore it. Node joins the chunks of one slice into one piece. */
 const leastBytes = 256;
 const mostCredit = 64 * leastBytes;
 

@@ -24,7 +24,7 @@ const called: Query = ['/clusters', /^(outbound\|[^:\n]{1,256})::.{1,256}::cx_to
 const clusterField = /^ *"cluster_name": "(.{1,256})",?$/gm;
 
 /**
- * Checks only the Services that the old proxy has called, because a proxy can know all Services of the mesh. A gateway calls its external authorization too.
+ * Checks only the Services that the old proxy has called, because a proxy can have all Services of the mesh. A gateway calls its external authorization too.
  * In a large mesh Envoy may not answer in time. The check is then skipped, so that it does not stop every move.
  */
 export async function findCalledServiceDefect(proxies: Proxies): Promise<string | undefined> {
@@ -38,7 +38,7 @@ export async function findCalledServiceDefect(proxies: Proxies): Promise<string 
   }
 }
 
-/** Envoy would refuse calls to an unknown Service, or pass them on without mutual TLS and without routes. A lost subset counts too. */
+/** Envoy would reject calls to an unknown Service, or pass them on without mutual TLS and without routes. A lost subset counts too. */
 async function findUnknownService(proxies: Proxies, clusters: ReadonlySet<string>): Promise<string | undefined> {
   const name = await findLost(proxies, activeClusters, clusters);
   if (name === undefined) return undefined;

@@ -56,8 +56,7 @@ const recentMs = 60_000;
 const recent = new WeakMap<Io, Map<string, Fetched>>();
 
 function recentFiles(config: string, place: RemotePlace, io: Io): Promise<RemoteFiles> {
-  const known = recent.get(io) ?? new Map<string, Fetched>();
-  recent.set(io, known);
+  const known = recent.getOrInsert(io, new Map());
   const last = known.get(config);
   if (last !== undefined && io.nowMs() - last.atMs < recentMs) return last.files;
   const files = remoteFiles(place, io);

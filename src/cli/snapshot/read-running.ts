@@ -61,8 +61,7 @@ export async function readProxies(
     const proxy = proxyOf(pod as Named);
     if (proxy === undefined) return undefined;
     const key = `${proxy.namespace}/${proxy.controller.kind}/${proxy.controller.name}`;
-    const known = labelSets.get(key) ?? [];
-    labelSets.set(key, known);
+    const known = labelSets.getOrInsert(key, []);
     return { ...proxy, labels: intern(proxy.labels, known) };
   });
 }

@@ -1,5 +1,4 @@
 // HTTP's basic authentication (RFC 7617) for the name and the password in a URL.
-import { base64 } from './base64.ts';
 
 /**
  * The value of the header `Authorization`; undefined without a login. A `%` that starts no escape stays, as in curl.
@@ -8,7 +7,10 @@ import { base64 } from './base64.ts';
 export function basicLogin(url: { readonly username: string; readonly password: string }): string | undefined {
   if (url.username === '' && url.password === '') return undefined;
   const parts = `${url.username}:${url.password}`.match(/%[\da-f]{2}|./gi) ?? [];
-  return `Basic ${base64(parts.map((part) => (part.length === 1 ? part.charCodeAt(0) : Number.parseInt(part.slice(1), 16))))}`;
+  const bytes = Uint8Array.from(parts, (part) =>
+    part.length === 1 ? part.charCodeAt(0) : Number.parseInt(part.slice(1), 16),
+  );
+  return `Basic ${bytes.toBase64()}`;
 }
 
 /** Whether an address has an @ after its host. A password may then contain / or ?, so any part of the address may be secret. */

@@ -61,11 +61,8 @@ function stemFinder(all: readonly Selecting[], applies: Applies): StemsOf {
     return { byStem: Map.groupBy(found, stemOf), count: found.length };
   };
   return (purpose, pods, oldRevision) => {
-    const ofPods = known.get(pods) ?? new Map<string, Stems>();
     const key = JSON.stringify([purpose, oldRevision]);
-    const stems = ofPods.get(key) ?? find(purpose, pods, oldRevision);
-    known.set(pods, ofPods.set(key, stems));
-    return stems;
+    return known.getOrInsert(pods, new Map()).getOrInsertComputed(key, () => find(purpose, pods, oldRevision));
   };
 }
 

@@ -12,7 +12,6 @@ import {
   parseChallenge,
   parseImage,
 } from '../../../core/sidecar/wasm/index.ts';
-import { base64 } from '../../../core/std/base64.ts';
 import { encodeUtf8 } from '../../../core/std/utf8.ts';
 import { type Downloaded, type Downloads, download, type Failed, failed, type Response } from './download.ts';
 
@@ -135,7 +134,7 @@ function basicHeader(credential: Credential | undefined): string | undefined {
   if (credential === undefined) return undefined;
   // Secrets that were written with the command `base64` can have line breaks.
   if (credential.kind === 'encoded') return `Basic ${credential.text.replaceAll(/[\r\n]/g, '')}`;
-  return `Basic ${base64(encodeUtf8(`${credential.user}:${credential.password}`))}`;
+  return `Basic ${encodeUtf8(`${credential.user}:${credential.password}`).toBase64()}`;
 }
 
 function tokenUrl({ realm, service, scope }: Challenge, repository: string): string {

@@ -79,8 +79,10 @@ const clocks = new Map<string, { readonly format: (ms: number) => string }>();
 
 /** `today` is an index of `weekdays`, and `time` is HH:MM. */
 function readClock(timeZone: string, atMs: number): { readonly today: number; readonly time: string } {
-  const clock = clocks.get(timeZone) ?? new Intl.DateTimeFormat(fixedLocale, { ...fields, timeZone });
-  clocks.set(timeZone, clock);
+  const clock = clocks.getOrInsertComputed(
+    timeZone,
+    () => new Intl.DateTimeFormat(fixedLocale, { ...fields, timeZone }),
+  );
   const [day, time = ''] = clock.format(atMs).split(/,? /);
   return { today: weekdays.findIndex((each) => each === day), time };
 }

@@ -63,7 +63,7 @@ export function hasRivals({ metadata }: Pod, pods: readonly Pod[]): boolean {
   return others.some((each) => !isOfMover(each.metadata) || !isOfMover(metadata));
 }
 
-/** Whether the pod has announced its restart, and other calls will respect that long enough for it to begin. */
+/** Whether the pod has announced its restart so recently that other calls wait until it has begun. */
 export function isAnnounced(pod: Pod, nowMs: number): boolean {
   const { announcedMs } = recordOf(pod) ?? {};
   return announcedMs !== undefined && Math.abs(nowMs - announcedMs) < restartMs / 2;

@@ -1,5 +1,4 @@
 // Splits, merges and writes PEM texts. It does not parse the certificates in them.
-import { base64 } from '../../std/base64.ts';
 import { compareCodePoints } from '../../std/order.ts';
 
 /** The search for END stops at the next five dashes. Otherwise a text with many BEGIN lines and no END would take quadratic time. */
@@ -22,6 +21,6 @@ export function mergeRoots(texts: readonly string[]): string {
 
 /** Encodes bytes as PEM. */
 export function pem(label: string, bytes: Uint8Array): string {
-  const lines = base64(bytes).match(/.{1,64}/g) ?? [];
+  const lines = bytes.toBase64().match(/.{1,64}/g) ?? [];
   return [`-----BEGIN ${label}-----`, ...lines, `-----END ${label}-----`, ''].join('\n');
 }

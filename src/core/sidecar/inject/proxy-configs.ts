@@ -75,12 +75,7 @@ function isText(entry: readonly [string, unknown]): boolean {
 }
 
 export function indexProxyConfigs(resources: Iterable<ProxyConfigResource>): ProxyConfigs {
-  const index = new Map<string, ProxyConfigResource[]>();
-  for (const resource of resources) {
-    const list = index.get(resource.namespace) ?? [];
-    list.push(resource);
-    index.set(resource.namespace, list);
-  }
+  const index = Map.groupBy(resources, ({ namespace }) => namespace);
   for (const list of index.values())
     list.sort((a, b) => a.createdMs - b.createdMs || compareCodePoints(`${a.name}.`, `${b.name}.`));
   return index;

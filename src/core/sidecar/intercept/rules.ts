@@ -26,13 +26,7 @@ const passthrough: Readonly<Record<Family, string>> = { v4: '127.0.0.6/32', v6: 
 
 export function interceptRules(config: InterceptConfig, family: Family): Ruleset {
   const tables = new Map<Table, Map<string, Rule[]>>();
-  const chainOf = (table: Table, chain: string): Rule[] => {
-    const chains = tables.get(table) ?? new Map<string, Rule[]>();
-    tables.set(table, chains);
-    const rules = chains.get(chain) ?? [];
-    chains.set(chain, rules);
-    return rules;
-  };
+  const chainOf = (table: Table, chain: string): Rule[] => tables.getOrInsert(table, new Map()).getOrInsert(chain, []);
   const draft: Draft = {
     family,
     config,

@@ -1,6 +1,6 @@
 // sprig's functions for strings.
 
-import { base64, base64Alphabet, fromBase64 } from '../../../std/base64.ts';
+import { base64Alphabet, fromBase64 } from '../../../std/base64.ts';
 import { compareCodePoints } from '../../../std/order.ts';
 import { sha256Hex } from '../../../std/sha256.ts';
 import { decodeUtf8 } from '../../../std/utf8.ts';
@@ -68,7 +68,7 @@ export const stringFunctions: Readonly<Record<string, GoFunction>> = {
   splitList: define(['string', 'string'], splitText),
   split: define(['string', 'string'], (separator: string, s: string) => numbered(splitText(separator, s))),
   splitn: define(['string', 'int', 'string'], splitn),
-  b64enc: define(['string'], (s: string) => base64(utf8Bytes(s))),
+  b64enc: define(['string'], (s: string) => Uint8Array.from(utf8Bytes(s)).toBase64()),
   b64dec: define(['string'], unbase64),
   sha256sum: define(['string'], (s: string) => sha256Hex(Uint8Array.from(utf8Bytes(s)))),
   adler32sum: define(['string'], adler32),
