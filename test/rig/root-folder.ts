@@ -7,8 +7,8 @@ import { sh } from './shell.ts';
 export function withLibraries(root: string, program: string, target = program): void {
   put(root, program, target);
   const words = linked(program).split(/\s+/);
+  // Without the machine's ld.so.cache, the loader searches only the usual folders.
   for (const library of words.filter((word) => word.startsWith('/') && existsSync(word)))
-    // Without the machine's ld.so.cache, the loader searches only the usual folders.
     put(root, library, /^(?:\/usr)?\/lib/.test(library) ? library : `/usr/lib/${basename(library)}`);
 }
 

@@ -112,6 +112,23 @@ test('requests and connections to pods go through HTTPS_PROXY', async (t) => {
   assert.deepEqual(asked, ['0.0.0.0:1', '0.0.0.0:1']);
 });
 
+test('a request ends in time if its proxy opens no tunnel', async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'fairway-proxy-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const proxy = createServer();
+  t.after(() => proxy.close());
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  const asked = once(proxy, 'connect');
+  const kubeconfig = join(folder, 'config');
+  writeFileSync(kubeconfig, config({ server: 'https://0.0.0.0:1' }).exportConfig());
+  const env = { HTTPS_PROXY: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
+  const connection = await connect({ kubeconfig, env, nowMs: () => 0, log: () => {} });
+  await assert.rejects(connection.send({ method: 'GET', path: '/', timeoutMs: 500 }), /no answer within 0.5 s/);
+  const [, socket] = await asked;
+  assert.equal(socket.readableEnded, false);
+  socket.destroy();
+});
+
 test('the default configuration of the library is treated as a missing kubeconfig', () => {
   const kubeConfig = new KubeConfig();
   kubeConfig.loadFromClusterAndUser(

@@ -50,6 +50,9 @@ export async function connect(options: ConnectOptions): Promise<Connection> {
   };
 }
 
+/** Closes the connection to a proxy that opens no tunnel. It does not limit a request. */
+const tunnelMs = 30_000;
+
 function serverOf(config: KubeConfig, { context, env = {} }: ConnectOptions): Server {
   const url = serverUrlOf(config, context);
   const behindProxy = chooseProxy(config, proxyFor(url, env));
@@ -59,7 +62,8 @@ function serverOf(config: KubeConfig, { context, env = {} }: ConnectOptions): Se
     if (applied.ca === undefined && url.protocol === 'https:') trustMachineRoots();
     // The library creates a new agent for each request, which would close the connection after it. Only a proxy needs
     // that agent.
-    if (!behindProxy) delete applied.agent;
+    if (behindProxy) applied.timeout = tunnelMs;
+    else delete applied.agent;
     return applied;
   };
   // Requests that begin together share the credentials, because the library would start a login program for each.

@@ -33,8 +33,12 @@ function firstResponse(sent: ClientRequest, signal: AbortSignal): Promise<Incomi
       response.on('error', () => {});
       resolve(response);
     });
-  // Destroyed without an error, because a socket without a listener would throw it.
-  const stop = (): void => void sent.destroy();
+  const stop = (): void => {
+    // Destroyed without an error, because a socket without a listener would throw it.
+    sent.destroy();
+    // A request that waits for the tunnel of a proxy has no socket, and emits no error.
+    reject(signal.reason);
+  };
   signal.addEventListener('abort', stop, { once: true });
   sent.on('close', () => signal.removeEventListener('abort', stop));
   if (signal.aborted) stop();

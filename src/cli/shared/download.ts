@@ -2,6 +2,7 @@
 
 import { type IncomingMessage, request as plainRequest } from 'node:http';
 import { Agent, request as secureRequest } from 'node:https';
+import { addAbortSignal } from 'node:stream';
 import { readText } from '../../adapters/kube/read-text.ts';
 import { failOnUpgrade } from '../../adapters/node/fail-on-upgrade.ts';
 import { trustMachineRoots } from '../../adapters/node/machine-roots.ts';
@@ -10,16 +11,14 @@ import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { requireSafe } from './config-place.ts';
 import type { Io } from './io.ts';
 
-const timeoutMs = 30_000;
 const maxBytes = 16 * 2 ** 20;
 const maxRedirects = 5;
 
 /** @throws TransientError; UsageError if a redirect leads to an address without TLS */
-export async function download(address: URL, { env }: Pick<Io, 'env'>): Promise<string> {
+export async function download(address: URL, { env }: Pick<Io, 'env'>, timeoutMs = 30_000): Promise<string> {
   const signal = AbortSignal.timeout(timeoutMs);
   trustMachineRoots();
-  // Follows HTTPS_PROXY and NO_PROXY.
-  const agent = new Agent({ proxyEnv: nodeProxyEnv(env) });
+  const agent = agentFor(env, signal);
   try {
     let url = address;
     for (let redirects = 0; redirects <= maxRedirects; redirects++) {
@@ -39,6 +38,17 @@ export async function download(address: URL, { env }: Pick<Io, 'env'>): Promise<
   } finally {
     agent.destroy();
   }
+}
+
+/** Follows HTTPS_PROXY and NO_PROXY. The signal of a request does not end a tunnel that is still being opened, so the sockets get it too. */
+function agentFor(env: Io['env'], signal: AbortSignal): Agent {
+  const agent = new Agent({ proxyEnv: nodeProxyEnv(env) });
+  const connect = agent.createConnection.bind(agent);
+  agent.createConnection = (options, onSocket) => {
+    const socket = connect(options, onSocket);
+    return socket && addAbortSignal(signal, socket);
+  };
+  return agent;
 }
 
 /** Node sends the name and the password of the address as basic authentication. */

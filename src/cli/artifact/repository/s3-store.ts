@@ -26,7 +26,11 @@ export function s3Store(address: URL, env: Io['env']): Store {
     forcePathStyle,
     requestChecksumCalculation: 'WHEN_REQUIRED',
     // By default, the SDK waits without a limit.
-    requestHandler: { socketTimeout: 60_000, httpAgent: { proxyEnv: env }, httpsAgent: { proxyEnv: env } },
+    requestHandler: {
+      socketTimeout: 60_000,
+      httpAgent: { proxyEnv: env },
+      httpsAgent: { proxyEnv: env, timeout: 60_000 },
+    },
   });
   const name = `s3://${address.host}${address.pathname}`.replace(/\/*$/, '');
   const folder = unescape(address.pathname).replace(/^\/+|\/+$/g, '');

@@ -27,7 +27,7 @@ export function startsComment(text: ByteString, at: number): boolean {
 /** Joins a line with the next one by spaces. Offsets do not change, and the line break is not significant there. */
 function joinLine(text: ByteString, end: number): ByteString {
   const line = text.slice(text.lastIndexOf('\n', end - 1) + 1, end);
-  const content = /^(?:"(?:[^"\\]|\\.)*"|'[^']*'|(?<!\s)#|[^"'#])*/.exec(line)?.[0] ?? line;
+  const content = /^(?:"[^"\\]*(?:\\.[^"\\]*)*"|'[^']*'|(?<=\S)#|[^"'#]+)*/.exec(line)?.[0] ?? line;
   const comment = line.charAt(content.length) === '#';
   const kept = comment ? content.trimEnd().length : line.replace(/\r$/, '').length;
   const from = end - line.length + kept;

@@ -81,4 +81,5 @@ test('rollouts: files beyond the limits are rejected quickly', () => {
   assert.deepEqual(refusals(Array.from({ length: 10_000 }, (_, index) => `n${index}`)), ['too-many-buckets']);
   const large = Array.from({ length: 1000 }, (_, index) => `x${index}[a-z]{0,1000}[b-y]{0,1000}`);
   assert.deepEqual(refusals(large), ['patterns-too-large']);
+  assert.deepEqual(refusals([`(?:${'a?'.repeat(300)}){1000}`]), ['patterns-too-large']);
 });

@@ -92,14 +92,14 @@ function readAll(reading: Reading, root: MapNode): readonly (Bucket | undefined)
   const read: (Bucket | undefined)[] = [];
   let steps = 0;
   for (const { key, value } of root.entries) {
+    const bucket = readBucket(reading, key, value);
+    steps += bucket?.pattern?.size ?? 0;
     if (steps > maxSteps) {
-      const message = `the patterns before this one are too large together (more than ${maxSteps} steps)`;
+      const message = `the patterns up to this one are too large together (more than ${maxSteps} steps)`;
       const hint = 'use fewer counted repetitions: `[a-z]{0,60}` has 60 steps, `[a-z]*` has 2';
       reading.problems.push(problemAt(key, { code: 'patterns-too-large', message, hint }, reading));
       return read;
     }
-    const bucket = readBucket(reading, key, value);
-    steps += bucket?.pattern?.size ?? 0;
     read.push(bucket);
   }
   return read;
