@@ -123,7 +123,8 @@ test('a request ends in time if its proxy opens no tunnel', async (t) => {
   writeFileSync(kubeconfig, config({ server: 'https://0.0.0.0:1' }).exportConfig());
   const env = { HTTPS_PROXY: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
   const connection = await connect({ kubeconfig, env, nowMs: () => 0, log: () => {} });
-  await assert.rejects(connection.send({ method: 'GET', path: '/', timeoutMs: 500 }), /no answer within 0.5 s/);
+  const request = { method: 'GET', path: '/', timeoutMs: 500 } as const;
+  await assert.rejects(connection.send(request), /no answer within 0.5 s/);
   const [, socket] = await asked;
   assert.equal(socket.readableEnded, false);
   socket.destroy();

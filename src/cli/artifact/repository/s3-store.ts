@@ -21,16 +21,13 @@ export function s3Store(address: URL, env: Io['env']): Store {
   const forcePathStyle = (env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL']) !== undefined;
   // The SDK knows only the first variable.
   const region = env['AWS_REGION'] ?? env['AWS_DEFAULT_REGION'];
+  const agent = { proxyEnv: env, timeout: 60_000 };
   const client = new S3Client({
     ...(region && { region }),
     forcePathStyle,
     requestChecksumCalculation: 'WHEN_REQUIRED',
-    // By default, the SDK waits without a limit.
-    requestHandler: {
-      socketTimeout: 60_000,
-      httpAgent: { proxyEnv: env },
-      httpsAgent: { proxyEnv: env, timeout: 60_000 },
-    },
+    // By default, the SDK waits without a limit. So does Node for the tunnel of a proxy.
+    requestHandler: { socketTimeout: agent.timeout, httpAgent: agent, httpsAgent: agent },
   });
   const name = `s3://${address.host}${address.pathname}`.replace(/\/*$/, '');
   const folder = unescape(address.pathname).replace(/^\/+|\/+$/g, '');
