@@ -23,6 +23,6 @@ void runCommandLine(process.argv.slice(2), {
   exitCode: 0,
 }).then((code) => {
   process.exitCode = code;
-  // A hook that the agent forwards has no time limit, so its connection could keep the process alive.
-  if (process.argv[2] === 'agent') setTimeout(() => process.exit(), 1000).unref();
+  // Connections that could keep the process alive: a hook that the agent forwards, and a stalled tunnel of a proxy to a store.
+  if (process.argv[2] === 'agent' || process.argv[2] === 'artifact') setTimeout(() => process.exit(), 1000).unref();
 });
