@@ -17,6 +17,10 @@ interface Allowance {
 const sliceBytes = 512;
 /** Twice Node's limit for headers. */
 const headerBytes = 32_768;
+/** The most that the sizes and line ends of chunks may add to a body. Node joins tiny chunks, so only their framing shows them. */
+const framingShare = 1 / 32;
+/** Also covers what Node parses before it passes the body on. */
+const chunkedBytes = 4 * headerBytes;
 
 export function limitInput(server: Server, onCut: () => void): void {
   const allowances = new WeakMap<Socket, Allowance>();
@@ -40,7 +44,12 @@ function allowBody(request: IncomingMessage, allowance: Allowance): void {
   const { 'content-length': length = 0, 'transfer-encoding': encoding } = request.headers;
   const number = ++allowance.requests;
   allowance.bodyBytes = Number(length);
-  allowance.otherBytes = encoding === undefined ? headerBytes : 2 * maxBodyBytes;
+  allowance.otherBytes = encoding === undefined ? headerBytes : chunkedBytes;
+  let unreadBytes = encoding === undefined ? 0 : 2 * maxBodyBytes;
+  request.on('data', (piece: Buffer) => {
+    unreadBytes -= piece.length;
+    if (unreadBytes >= 0 && allowance.requests === number) allowance.otherBytes += piece.length * (1 + framingShare);
+  });
   request.on('end', () => {
     if (allowance.requests === number) allowance.otherBytes = headerBytes;
   });
@@ -61,7 +70,7 @@ function parseInSlices(socket: Socket, allowance: Allowance, cut: (socket: Socke
   });
 }
 
-/** Shorter pieces use up the credit, and longer ones restore it. Node joins the chunks of one slice into one piece. */
+/** Shorter pieces use up the credit, and longer ones restore it. */
 const leastBytes = 256;
 const mostCredit = 64 * leastBytes;
 

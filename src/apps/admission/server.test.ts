@@ -90,6 +90,7 @@ for (const [what, text, cause = 'input'] of [
   ['requests without a host', 'GET / HTTP/1.1\r\n\r\n'.repeat(3), 'pipelining'],
   ['unknown expectations', 'GET / HTTP/1.1\r\nhost: x\r\nexpect: x\r\n\r\n'.repeat(3), 'pipelining'],
   ['a body of tiny chunks', `${post}transfer-encoding: chunked\r\n\r\n${'1\r\nx\r\n'.repeat(10_000)}`],
+  ['a body of small chunks', `${post}transfer-encoding: chunked\r\n\r\n${'7\r\nxxxxxxx\r\n'.repeat(50_000)}`],
   ['empty lines after chunks', `${post}transfer-encoding: chunked\r\n\r\n0\r\n\r\n${'\r\n'.repeat(200_000)}`],
   ['empty lines', '\r\n'.repeat(50_000)],
   ['empty lines after a request', `${post}content-length: 2\r\n\r\n{}${'\r\n'.repeat(100_000)}`],

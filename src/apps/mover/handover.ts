@@ -20,13 +20,12 @@ import {
 } from '../../core/sidecar/handover/index.ts';
 import { Claim } from './claim.ts';
 import type { MoveContext, Outcome, PodMove } from './move-context.ts';
+import { pause } from './pause.ts';
 import { PodChanges } from './pod-changes.ts';
 import { PodClient } from './pod-client.ts';
 import { PodWatch } from './pod-watch.ts';
 import { quit } from './proxy-requests.ts';
 import { askForTurn, type Turn } from './restart-turn.ts';
-
-const pollMs = 500;
 
 export class Handover {
   readonly #context: MoveContext;
@@ -87,6 +86,7 @@ export class Handover {
     if (await this.#changes.adoptBridge(pod, facts)) return undefined;
     this.#recordDelays(facts);
     const clock = { began: this.#began, policy: this.#policyFor(pod), nowMs: nowMs() };
+    if (await this.#changes.endAnnouncement(pod, own, clock.policy)) return undefined;
     const step = nextStep(facts, clock);
     this.#wasMoving ||= step.kind !== 'start-bridge' && !hasApplicationFailed(pod);
     onStep(step);
@@ -193,8 +193,4 @@ export class Handover {
       nowMs: this.#context.nowMs,
     });
   }
-}
-
-export async function pause({ sleep }: MoveContext): Promise<undefined> {
-  await sleep(pollMs);
 }

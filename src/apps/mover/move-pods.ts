@@ -3,9 +3,9 @@
 import { hasRunningBridge, isOver, type Pod, type Refusal, type Step } from '../../core/sidecar/handover/index.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { podOwnerKey } from '../../core/workload/index.ts';
-import { pause } from './handover.ts';
 import { type MoveContext, type Outcome, type PodMove } from './move-context.ts';
 import { movePod } from './move-pod.ts';
+import { pause } from './pause.ts';
 import { PodClient } from './pod-client.ts';
 import { isResumed, podReader, readReplicaRefusal } from './replicas.ts';
 import { readControllerRefusal } from './restart-obstacles.ts';

@@ -8,6 +8,8 @@ import {
   finishedMetadata,
   forbiddingMetadata,
   type HandoverFacts,
+  type HandoverPolicy,
+  hasAnnouncedRestart,
   hasOtherLabels,
   isOriginal,
   isRestartPending,
@@ -99,6 +101,13 @@ export class PodChanges {
     await this.#claim.confirm(pod);
     await this.#claim.write({ annotations });
     return { ...pod, metadata: { ...pod.metadata, annotations: { ...pod.metadata.annotations, ...annotations } } };
+  }
+
+  /** Lets other calls restart their proxies once the pod's own one has settled. Returns whether the pod has changed. */
+  async endAnnouncement(pod: Pod, own: HandoverFacts['own'], { settleMs }: HandoverPolicy): Promise<boolean> {
+    if (!own.isNew || own.readyMs < settleMs || !hasAnnouncedRestart(pod)) return false;
+    await this.announceRestart(pod, false);
+    return true;
   }
 
   async #retire(pod: Pod, kind: 'drain' | 'close', proxy: string): Promise<void> {

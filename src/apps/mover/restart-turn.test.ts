@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { announcement, hasRivals, type Pod, recordOf } from '../../core/sidecar/handover/index.ts';
+import { announcement, hasRivals, type Pod, recordOf, usualPolicy } from '../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { moverKey } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
@@ -29,7 +29,7 @@ async function moveReplica(own: SimulatedPod, names: ReadonlyMap<SimulatedPod, s
   return await movePod({ ...context, cluster, gate }, { ...own.move, name: names.get(own) ?? '' }, () => {});
 }
 
-test('two calls that run in step restart the proxies of two replicas one after the other', async () => {
+test('two calls that run in step restart the proxies of two replicas one after the other, with time to settle', async () => {
   const faults = { others: [injectedPod('old')] };
   const names = new Map(['web-1', 'web-2'].map((name) => [new SimulatedPod(faults), name]));
   const restarts: string[] = [];
@@ -38,7 +38,8 @@ test('two calls that run in step restart the proxies of two replicas one after t
     outcomes.map(({ kind }) => kind),
     ['done', 'done'],
   );
-  assert.equal(new Set(restarts.map((each) => each.split(' ')[2])).size, 2, restarts.join());
+  const [first = 0, second = 0] = restarts.map((each) => Number(each.split(' ')[2]));
+  assert.ok(second - first >= usualPolicy.settleMs, restarts.join());
   for (const pod of names.keys()) assert.equal(recordOf(pod)?.announcedMs, undefined);
 });
 

@@ -138,6 +138,7 @@ export { bridgeRefusal, busyBecause, moverRefusal, podRefusal, selectorRefusal, 
 export {
   announcement,
   entryObstacle,
+  hasAnnouncedRestart,
   publishedForKey,
   type RestartPermission,
   restartedMetadata,

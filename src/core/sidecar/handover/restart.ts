@@ -159,11 +159,21 @@ export function announcement(pod: Pod, announcedMs: number | undefined): Readonl
   return { [recordKey]: JSON.stringify({ ...recordOf(pod), announcedMs }) };
 }
 
-/** Records that a handover restarts the pod's own proxy now. */
+/** Whether the announcement is for a restart that has begun. */
+export function hasAnnouncedRestart(pod: Pod): boolean {
+  const { announcedMs, restartedMs } = recordOf(pod) ?? {};
+  return announcedMs !== undefined && announcedMs === restartedMs;
+}
+
+/**
+ * Records that a handover restarts the pod's own proxy now. An announcement stays until the new proxy has settled,
+ * because the kubelet reports a restarted container as ready for a moment before it probes it.
+ */
 export function restartedMetadata(pod: Pod, nowMs: number): object {
   const { previous, ...before } = recordOf(pod) ?? {};
   // A later call compares images to find out whether the proxy has restarted. With equal images, only a missing `previous` shows that.
   const isKept = previous?.image !== recordOf(pod)?.image;
-  const record = { ...before, ...(isKept && { previous }), announcedMs: undefined, restartedMs: nowMs };
+  const announcedMs = recordOf(pod)?.announcedMs === undefined ? undefined : nowMs;
+  const record = { ...before, ...(isKept && { previous }), announcedMs, restartedMs: nowMs };
   return { annotations: { [recordKey]: JSON.stringify(record), [startKey]: null } };
 }
