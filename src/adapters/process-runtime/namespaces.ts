@@ -128,7 +128,9 @@ async function startFailure(pid: number, plan: LaunchPlan, starting: Starting): 
     if (line !== '' && !line.includes(plan.folder)) return undefined;
   } while (!(await Promise.race([ended, sleep(pollMs, false)])));
   const code = await starting.exited;
-  const message = code === 126 || code === 127 ? String(starting.stderr.read() ?? '') : '';
+  // Without a size, `read` returns only the first write, and unshare writes its message in several.
+  const message =
+    code === 126 || code === 127 ? String(starting.stderr.read(starting.stderr.readableLength) ?? '') : '';
   if (/^unshare: failed to execute /m.exec(message) === null) {
     if (message !== '') starting.stderr.unshift(Buffer.from(message));
     return undefined;
