@@ -17,10 +17,10 @@ interface Allowance {
 const sliceBytes = 512;
 /** Twice Node's limit for headers. */
 const headerBytes = 32_768;
-/** The most that the sizes and line ends of chunks may add to a body. Node joins tiny chunks, so only their framing shows them. */
+/** The sizes and line ends of chunks may add this share to a body. Tiny chunks add more. They cannot be counted, because Node joins them. */
 const framingShare = 1 / 32;
-/** Also covers what Node parses before it passes the body on. */
-const chunkedBytes = 4 * headerBytes;
+/** What a body in chunks may send at first. Node parses some of it before the first `data` event. */
+const firstChunkedBytes = 4 * headerBytes;
 
 export function limitInput(server: Server, onCut: () => void): void {
   const allowances = new WeakMap<Socket, Allowance>();
@@ -44,14 +44,16 @@ function allowBody(request: IncomingMessage, allowance: Allowance): void {
   const { 'content-length': length = 0, 'transfer-encoding': encoding } = request.headers;
   const number = ++allowance.requests;
   allowance.bodyBytes = Number(length);
-  allowance.otherBytes = encoding === undefined ? headerBytes : chunkedBytes;
-  let unreadBytes = encoding === undefined ? 0 : 2 * maxBodyBytes;
-  request.on('data', (piece: Buffer) => {
-    unreadBytes -= piece.length;
-    if (unreadBytes >= 0 && allowance.requests === number) allowance.otherBytes += piece.length * (1 + framingShare);
-  });
+  allowance.otherBytes = encoding === undefined ? headerBytes : firstChunkedBytes;
   request.on('end', () => {
     if (allowance.requests === number) allowance.otherBytes = headerBytes;
+  });
+  if (encoding === undefined) return;
+  let receivedBytes = 0;
+  request.on('data', (piece: Buffer) => {
+    receivedBytes += piece.length;
+    if (receivedBytes <= 2 * maxBodyBytes && allowance.requests === number)
+      allowance.otherBytes += piece.length * (1 + framingShare);
   });
 }
 

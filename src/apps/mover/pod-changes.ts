@@ -9,7 +9,7 @@ import {
   forbiddingMetadata,
   type HandoverFacts,
   type HandoverPolicy,
-  hasAnnouncedRestart,
+  hasBegunAnnouncedRestart,
   hasOtherLabels,
   isOriginal,
   isRestartPending,
@@ -105,7 +105,7 @@ export class PodChanges {
 
   /** Lets other calls restart their proxies once the pod's own one has settled. Returns whether the pod has changed. */
   async endAnnouncement(pod: Pod, own: HandoverFacts['own'], { settleMs }: HandoverPolicy): Promise<boolean> {
-    if (!own.isNew || own.readyMs < settleMs || !hasAnnouncedRestart(pod)) return false;
+    if (!own.isNew || own.readyMs < settleMs || !hasBegunAnnouncedRestart(pod)) return false;
     await this.announceRestart(pod, false);
     return true;
   }

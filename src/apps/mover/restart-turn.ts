@@ -1,5 +1,5 @@
 // Asks whether a pod may restart its proxy now, also if another call asks for another replica in the same moment.
-import { isAnnounced, type Pod, recordOf } from '../../core/sidecar/handover/index.ts';
+import { isRecentlyAnnounced, type Pod, recordOf } from '../../core/sidecar/handover/index.ts';
 import type { PodWatch } from './pod-watch.ts';
 import type { Permission } from './restart-gate.ts';
 
@@ -29,7 +29,7 @@ export async function askForTurn(before: Pod, steps: Steps): Promise<Turn> {
 /** A call announces the restart in its pod, and then reads the other pods again. So at least one of two calls sees the other. */
 async function askTwice(before: Pod, { enter, announce, nowMs }: Steps): Promise<Turn> {
   const first = await enter(before);
-  const mustAnnounce = first.kind === 'now' && first.isContested === true && !isAnnounced(before, nowMs());
+  const mustAnnounce = first.kind === 'now' && first.isContested === true && !isRecentlyAnnounced(before, nowMs());
   const pod = mustAnnounce ? await announce(before, true) : before;
   const permission = mustAnnounce ? await enter(pod) : first;
   if (permission.kind === 'now' || recordOf(pod)?.announcedMs === undefined) return { permission, pod };

@@ -24,7 +24,7 @@ const called: Query = ['/clusters', /^(outbound\|[^:\n]{1,256})::.{1,256}::cx_to
 const clusterField = /^ *"cluster_name": "(.{1,256})",?$/gm;
 
 /**
- * Checks only the Services that the old proxy has called, because a proxy can have all Services of the mesh. A gateway calls its external authorization too.
+ * Checks only the Services that the old proxy has called, because a proxy can have all Services of the mesh. The external authorization of a gateway counts as such a Service.
  * In a large mesh Envoy may not answer in time. The check is then skipped, so that it does not stop every move.
  */
 export async function findCalledServiceDefect(proxies: Proxies): Promise<string | undefined> {

@@ -75,7 +75,7 @@ function purposeOf(selecting: Selecting): string | undefined {
   const { path, versions, kind, namespace, effect = '', isTooLarge, limitsIstiod } = selecting;
   const isReplaceable = versions !== undefined || path === boundPath || limitsIstiod === true;
   if (isTooLarge === true || !isReplaceable) return undefined;
-  // These conditions are only assumed to match. So a copy for another cluster or node must not count.
+  // The pods' cluster and node are unknown here. So a copy counts only if it selects the same ones as the original.
   const place = istiodConditions(selecting.selector).join();
   return `${namespace} ${versions?.applyTo ?? kind} ${stemOf({ name: effect })} ${place}`;
 }

@@ -81,7 +81,7 @@ export {
   rollOutOf,
 } from './outdated-template.ts';
 export { type Collectors, listenersQuery, readCollectors, withoutCollectors } from './own-streams.ts';
-export { hasRivals, isAnnounced } from './peers.ts';
+export { hasRivals, isRecentlyAnnounced } from './peers.ts';
 export {
   bridgeStatusOf,
   bridgesOf,
@@ -138,7 +138,7 @@ export { bridgeRefusal, busyBecause, moverRefusal, podRefusal, selectorRefusal, 
 export {
   announcement,
   entryObstacle,
-  hasAnnouncedRestart,
+  hasBegunAnnouncedRestart,
   publishedForKey,
   type RestartPermission,
   restartedMetadata,

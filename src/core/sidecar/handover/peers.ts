@@ -63,8 +63,8 @@ export function hasRivals({ metadata }: Pod, pods: readonly Pod[]): boolean {
   return others.some((each) => !isOfMover(each.metadata) || !isOfMover(metadata));
 }
 
-/** Whether the pod has announced its restart so recently that other calls wait until it has begun. */
-export function isAnnounced(pod: Pod, nowMs: number): boolean {
+/** Whether the pod's announcement need not be renewed yet. Other calls ignore it after `restartMs`. */
+export function isRecentlyAnnounced(pod: Pod, nowMs: number): boolean {
   const { announcedMs } = recordOf(pod) ?? {};
   return announcedMs !== undefined && Math.abs(nowMs - announcedMs) < restartMs / 2;
 }

@@ -28,7 +28,7 @@ export interface MoveRecord {
   readonly isRescue?: true;
   /** The ID of a container of the pod's own proxy that has been drained. It has to restart before it is used again. */
   readonly drained?: string;
-  /** When a call announced or began a restart of the pod's own proxy that has not settled yet. Other calls then wait. */
+  /** When a call last announced a restart of the pod's own proxy. Other calls wait until the new proxy has settled. */
   readonly announcedMs?: number;
   /** When a handover last restarted the pod's own proxy. It is removed when the next container is drained. */
   readonly restartedMs?: number;

@@ -159,8 +159,8 @@ export function announcement(pod: Pod, announcedMs: number | undefined): Readonl
   return { [recordKey]: JSON.stringify({ ...recordOf(pod), announcedMs }) };
 }
 
-/** Whether the announcement is for a restart that has begun. */
-export function hasAnnouncedRestart(pod: Pod): boolean {
+/** `restartedMetadata` gives the announcement the time of the restart, so both times are equal from then on. */
+export function hasBegunAnnouncedRestart(pod: Pod): boolean {
   const { announcedMs, restartedMs } = recordOf(pod) ?? {};
   return announcedMs !== undefined && announcedMs === restartedMs;
 }
