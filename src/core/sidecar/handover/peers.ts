@@ -1,7 +1,7 @@
 // What the restart of a pod's proxy depends on in the other pods of its namespace.
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { moverKey, replacedKey, revisionKey, topologyKeys } from '../../workload/index.ts';
-import { hasEnded, isDeleted, isPodReady, type Pod, proxyName } from './pod.ts';
+import { hasEnded, isDeleted, isPodReady, type Pod, proxyName, proxyStatusOf } from './pod.ts';
 import { isRestartPending, recordOf } from './record.ts';
 
 export interface PodsState {
@@ -71,10 +71,12 @@ export function isRecentlyAnnounced(pod: Pod, nowMs: number): boolean {
 
 /** Whether another call, maybe of another machine, restarts its proxy just now. During the proxy's preStop hook, the pod is still ready. */
 function isRestarting(pod: Pod, nowMs: number): boolean {
-  const { announcedMs, restartedMs: last } = recordOf(pod) ?? {};
-  if (announcedMs !== undefined && Math.abs(nowMs - announcedMs) < restartMs) return true;
-  if (last === undefined) return false;
-  const { terminationGracePeriodSeconds: graceSeconds = 30 } = pod.spec;
-  const ageMs = Math.abs(nowMs - last);
-  return isPodReady(pod) ? isRestartPending(pod) && ageMs < 1000 * graceSeconds + restartMs : ageMs < restartMs;
+  const { announcedMs, restartedMs } = recordOf(pod) ?? {};
+  const isRecent = (ms: number | undefined, limitMs = restartMs) => ms !== undefined && Math.abs(nowMs - ms) < limitMs;
+  if (isRecent(announcedMs)) return true;
+  if (!isPodReady(pod)) return isRecent(restartedMs);
+  // After a long hook, the new container looks ready before its first probe. Its call ends the announcement when it has settled.
+  const startedMs = parseTimestamp(proxyStatusOf(pod)?.state?.running?.startedAt);
+  const isUnsettled = isRestartPending(pod) || (announcedMs !== undefined && isRecent(startedMs));
+  return isUnsettled && isRecent(restartedMs, 1000 * (pod.spec.terminationGracePeriodSeconds ?? 30) + restartMs);
 }

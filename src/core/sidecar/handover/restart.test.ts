@@ -68,3 +68,22 @@ test('a ServiceEntry for the pods of one node keeps only their bridges', () => {
     entryObstacle({ ...pod, spec: { ...pod.spec, nodeName } }, [entry]) !== undefined;
   assert.deepEqual([isKept('a'), isKept('b')], [true, false]);
 });
+
+for (const [what, announcedMs, startedSeconds, nowSeconds, expected] of [
+  ['has just started after a long hook', 0, 90, 91, 'later'],
+  ['has settled after a long hook', undefined, 90, 93, 'now'],
+  ['has run for a minute since its call was killed', 0, 90, 151, 'now'],
+  ['crashes long after its call was killed', 0, 900, 901, 'now'],
+] as const)
+  test(`a pod may restart beside a replica whose proxy ${what}: ${expected}`, () => {
+    const proxy = { revision: 'a', image: 'a' };
+    const record = JSON.stringify({ ...proxy, from: proxy, announcedMs, restartedMs: 0 });
+    const running = { startedAt: new Date(1000 * startedSeconds).toISOString() };
+    const replica: Pod = {
+      metadata: { name: 'other', labels, annotations: { 'fairway.dev/moved-proxy': record } },
+      spec: { containers: [], terminationGracePeriodSeconds: 120 },
+      status: { ...status, containerStatuses: [{ name: 'istio-proxy', state: { running } }] },
+    };
+    const namespace = { ...state, pods: [replica], services: servicesFor(1), nowMs: 1000 * nowSeconds };
+    assert.equal(restartPermission(pod, namespace).kind, expected);
+  });
