@@ -38,6 +38,17 @@ for (const [what, kubeconfigs, context, server] of rows)
     assert.deepEqual([config.getCurrentContext(), config.getCurrentCluster()?.server], [context, server]);
   });
 
+for (const [what, text] of [
+  ['a merge key', 'x: &c {server: https://one}\nclusters: [{name: c, cluster: {<<: *c}}]'],
+  ['a separator at its end', 'clusters: [{name: c, cluster: {server: https://one}}]\n---\n'],
+  ['a duplicate key', 'clusters: [{name: c, cluster: {server: https://two, server: https://one}}]'],
+] as const)
+  test(`a kubeconfig may have ${what}, as in kubectl`, async () => {
+    writeFileSync(path('lenient'), text);
+    const config = await loadKubeconfig({ kubeconfig: path('lenient') });
+    assert.equal(config.getCluster('c')?.server, 'https://one');
+  });
+
 test('--kubeconfig takes precedence over KUBECONFIG', async () => {
   const config = await loadKubeconfig({ kubeconfig: path('second'), kubeconfigs: list('first') });
   assert.equal(config.getCurrentContext(), 'second');

@@ -1,4 +1,4 @@
-// The library's KubeConfig with what kubectl also supports: empty files, `tokenFile`, all fields of impersonation, the renewal
+// The library's KubeConfig with what kubectl also supports: empty files, merge keys, `tokenFile`, all fields of impersonation, the renewal
 // of ID tokens, and the relative path, the input and the prompt of a login program.
 import { type SpawnOptionsWithoutStdio, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises';
 import type { OutgoingHttpHeaders } from 'node:http';
 import { basename, dirname, resolve } from 'node:path';
 import { type Cluster, KubeConfig, type User } from '@kubernetes/client-node';
-import { loadAll } from 'js-yaml';
+import { CORE_SCHEMA, loadAll, mergeTag } from 'js-yaml';
 import { asList, asObject, type JsonObject, objectAt, objectsAt, textAt } from '../../core/std/json.ts';
 import type { Environment } from '../node/proxy-for.ts';
 import { currentIdToken } from './id-token.ts';
@@ -32,9 +32,11 @@ export class KubectlConfig extends KubeConfig {
   }
 
   override loadFromFile(path: string): void {
-    const [file] = loadAll(readFileSync(path, 'utf8'));
+    // As in kubectl, only the first document counts, and the last of two equal keys wins.
+    const [file] = loadAll(readFileSync(path, 'utf8'), { schema: CORE_SCHEMA.withTags(mergeTag), json: true });
     if (file === undefined || file === null) return;
-    super.loadFromFile(path);
+    this.loadFromString(JSON.stringify(file));
+    this.makePathsAbsolute(dirname(path));
     this.files = [path];
     const written = objectsAt(asObject(file), 'users');
     this.users = this.users.map((user, index) => complete(user, asObject(written[index]?.['user']), dirname(path)));
