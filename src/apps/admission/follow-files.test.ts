@@ -41,3 +41,8 @@ test('content that was rejected is not reported again', async () => {
 test('after a failed read the content is reported again, even if it has not changed', async () => {
   assert.deepEqual(await follow('a', new Error('EIO'), 'a', 'a'), { changes: ['a'], errors: ['EIO'] });
 });
+
+test('an error is reported again only after another result', async () => {
+  const [io, denied] = [new Error('EIO'), new Error('EACCES')];
+  assert.deepEqual((await follow(io, io, denied, denied, 'a', denied, 'a')).errors, ['EIO', 'EACCES', 'EACCES']);
+});

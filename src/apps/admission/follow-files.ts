@@ -15,7 +15,7 @@ interface Options<T> {
   readonly intervalMs: number;
   /** Registers a callback with a source that reports changes itself, so that they are read at once. */
   readonly subscribe?: ((changed: () => void) => void) | undefined;
-  /** Receives errors of `read` and `onChange`. */
+  /** Receives errors of `read` and `onChange`. While reads fail with the same message, it gets only the first error. */
   readonly onError: (error: unknown) => void;
 }
 
@@ -26,18 +26,23 @@ interface Options<T> {
 export function followFiles<T>(options: Options<T>): FollowedFiles {
   const { read, current, onChange, intervalMs, subscribe, onError } = options;
   let known: string | undefined = JSON.stringify(current);
+  let lastError: string | undefined;
   let stopped = false;
   const check = async (): Promise<void> => {
     const content = await read().catch((error: unknown) => {
       known = undefined;
       throw error;
     });
+    lastError = undefined;
     const text = JSON.stringify(content);
     if (stopped || text === known) return;
     known = text;
     await onChange(content);
   };
-  const loop = startLoop(check, { intervalMs }, onError);
+  const loop = startLoop(check, { intervalMs }, (error) => {
+    if (String(error) !== lastError) onError(error);
+    lastError = String(error);
+  });
   subscribe?.(loop.trigger);
   return {
     stop: () => {
