@@ -14,6 +14,7 @@ import {
 import type { Context } from '../part.ts';
 import { pause } from '../pause.ts';
 import { type DownloadOptions, Downloads } from './downloads.ts';
+import { logHungEnvoy } from './hung-envoy.ts';
 import { replaceRules } from './interception.ts';
 import { Proxies } from './proxies.ts';
 import { Queue } from './queue.ts';
@@ -69,6 +70,7 @@ export class Daemon {
     void this.#ensureRules();
     this.#resume();
     void this.#followTag();
+    void logHungEnvoy(this.#options.folders, this.#context);
     void serveReport(() => this.#report(), this.#context);
     for (;;) {
       const pauseMs = await this.#proxies.poll();
