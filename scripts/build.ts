@@ -58,12 +58,12 @@ const smallClient: Plugin = {
   },
 };
 
-/** js-yaml is a separate file. Its constants are copied into the bundle, and its functions load the file. */
+/** For core, js-yaml is a separate file. Its constants are copied into the bundle, and its functions load the file. */
 const yamlOnDemand: Plugin = {
   name: 'js-yaml on demand',
   setup(bundle) {
     bundle.onResolve({ filter: /^js-yaml$/ }, ({ path, importer }) =>
-      importer.includes('node_modules') ? undefined : { path, namespace: 'on-demand' },
+      importer.startsWith(resolve('src/core')) ? { path, namespace: 'on-demand' } : undefined,
     );
     bundle.onLoad({ filter: /.*/, namespace: 'on-demand' }, () => {
       const members = Object.entries(jsYaml).map(([name, value]) => memberOnDemand(name, value));

@@ -25,24 +25,20 @@ interface Options<T> {
  */
 export function followFiles<T>(options: Options<T>): FollowedFiles {
   const { read, current, onChange, intervalMs, subscribe, onError } = options;
-  let known: string | undefined = JSON.stringify(current);
-  let lastError: string | undefined;
+  /** The last content as JSON, or the error of the last read. */
+  let known = JSON.stringify(current);
   let stopped = false;
   const check = async (): Promise<void> => {
     const content = await read().catch((error: unknown) => {
-      known = undefined;
-      throw error;
+      if (String(error) !== known) onError(error);
+      known = String(error);
     });
-    lastError = undefined;
     const text = JSON.stringify(content);
-    if (stopped || text === known) return;
+    if (stopped || content === undefined || text === known) return;
     known = text;
     await onChange(content);
   };
-  const loop = startLoop(check, { intervalMs }, (error) => {
-    if (String(error) !== lastError) onError(error);
-    lastError = String(error);
-  });
+  const loop = startLoop(check, { intervalMs }, onError);
   subscribe?.(loop.trigger);
   return {
     stop: () => {

@@ -28,5 +28,6 @@ export function verifyChanges(changes: readonly Changed[], mutators: readonly Mu
 function read(bytes: ByteString): unknown {
   const text = Buffer.from(bytes, 'latin1').toString('utf8');
   const document = parseDocument(text, { merge: true, uniqueKeys: false, intAsBigInt: true, logLevel: 'silent' });
-  return document.toJS({ maxAliasCount: -1 });
+  // For plain objects, the library prints each collection that is a key, which takes minutes if they are nested.
+  return document.toJS({ maxAliasCount: -1, mapAsMap: true });
 }

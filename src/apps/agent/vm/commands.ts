@@ -8,6 +8,7 @@ import { readTable, tableHelp, type Values } from '../settings/table.ts';
 import { bool, choice, duration, text } from '../settings/values.ts';
 import type { Env } from '../sources.ts';
 import { Daemon } from './daemon.ts';
+import { logHungEnvoy } from './hung-envoy.ts';
 import type { Folders } from './layout.ts';
 import { findRunning } from './running.ts';
 import { readDiskError, readPin, readState, writePin } from './state-file.ts';
@@ -135,6 +136,7 @@ async function run({ settings, folders, env, self, openStore, context }: Call): 
   const cacheFolder = `${folders.state}/cache`;
   const versions = store === '' ? localVersions(folders, host) : openStore({ store, rootFile, cacheFolder });
   const readTag = tagReader({ source: settings.tagSource, file: settings.tagFile, key: settings.tagKey }, context);
+  void logHungEnvoy(folders, context);
   return await new Daemon({ folders, self, versions, readTag, tagEveryMs, caAddress }, context).run();
 }
 

@@ -14,7 +14,6 @@ import {
 import type { Context } from '../part.ts';
 import { pause } from '../pause.ts';
 import { type DownloadOptions, Downloads } from './downloads.ts';
-import { logHungEnvoy } from './hung-envoy.ts';
 import { replaceRules } from './interception.ts';
 import { Proxies } from './proxies.ts';
 import { Queue } from './queue.ts';
@@ -70,7 +69,6 @@ export class Daemon {
     void this.#ensureRules();
     this.#resume();
     void this.#followTag();
-    void logHungEnvoy(this.#options.folders, this.#context);
     void serveReport(() => this.#report(), this.#context);
     for (;;) {
       const pauseMs = await this.#proxies.poll();

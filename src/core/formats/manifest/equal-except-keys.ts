@@ -4,7 +4,7 @@ import { sameValue } from './change.ts';
 
 /**
  * Whether two values are equal without the members `keys` and without mappings that are empty or null then. Shared
- * parts are allowed.
+ * parts are allowed. A mapping may be a Map.
  */
 export function equalExceptKeys(before: unknown, after: unknown, keys: ReadonlySet<string>): boolean {
   return sameValue(without(before, keys, new Map()), without(after, keys, new Map()));
@@ -16,12 +16,19 @@ function without(value: unknown, keys: ReadonlySet<string>, done: Map<object, un
   if (known !== undefined) return known;
   const copy: unknown[] | Record<string, unknown> = Array.isArray(value) ? [] : {};
   done.set(value, copy);
-  for (const [key, inner] of Object.entries(value)) {
+  for (const [key, inner] of entriesOf(value)) {
     if (keys.has(key)) continue;
     const kept = without(inner, keys, done);
     if (!isEmpty(kept) || Array.isArray(value)) Object.assign(copy, { [key]: kept });
   }
   return copy;
+}
+
+/** Keys that are collections are not compared, because kubectl rejects them. */
+function entriesOf(value: object): readonly (readonly [string, unknown])[] {
+  if (!(value instanceof Map)) return Object.entries(value);
+  const entries = [...(value as ReadonlyMap<unknown, unknown>)];
+  return entries.filter(([key]) => key === null || typeof key !== 'object').map(([key, inner]) => [String(key), inner]);
 }
 
 function isEmpty(value: unknown): boolean {
