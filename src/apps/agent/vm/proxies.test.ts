@@ -199,6 +199,15 @@ test('the Envoy of a killed agent goes on, also if many later starts fail', asyn
   assert.deepEqual([cleared.includes('/run/7'), cleared.includes('/run/0')], [true, false]);
 });
 
+test('a restarted daemon does not end the Envoy of the last ready proxy', async () => {
+  const { host, proxies, running, cleared } = machine();
+  proxies.start('a');
+  await proxies.poll();
+  running.fill(2);
+  new Proxies({ state: '/state', run: '/run' }, host, () => {}).start('a');
+  assert.deepEqual(cleared, ['/run/0', '/run/1']);
+});
+
 for (const [what, rejected, inputs] of [
   ['a new proxy with a defect does not replace the old one', 'b', ['ready a', 'exited b']],
   ['the old proxy is not compared with the new one', 'a', ['ready a', 'ready b']],

@@ -10,7 +10,6 @@ import { hasRecordedAnswers } from './old-answers.ts';
 import { keepEntry, register } from './register.ts';
 import {
   fetchAdmin,
-  findLast,
   findRunning,
   isReady,
   isRunning,
@@ -47,7 +46,7 @@ export class Proxies {
     this.#folders = folders;
     this.#host = host;
     this.#feed = feed;
-    this.#order = new SlotOrder(findLast(host, folders)?.slot ?? -1);
+    this.#order = new SlotOrder(host, folders);
     for (const proxy of findRunning(host, folders)) this.#watch({ ...proxy, sinceMs: 0, isReported: true });
   }
 

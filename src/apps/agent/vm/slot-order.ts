@@ -1,15 +1,24 @@
 // Chooses the slot of a new proxy. An Envoy whose agent was killed may still serve in its slot, and ends when the slot is used again.
+import type { Host } from '../../../ports/host.ts';
+import type { Folders } from './layout.ts';
+import { findLast } from './running.ts';
 
 export class SlotOrder {
+  readonly #files: Host['files'];
+  /** The file that keeps `#lastReady` for the next daemon. */
+  readonly #path: string;
   #last: number;
-  #lastReady: number | undefined;
+  #lastReady: number;
 
-  /** @param last the slot of the latest start, or -1 */
-  constructor(last: number) {
-    this.#last = last;
+  constructor(host: Host, folders: Folders) {
+    this.#files = host.files;
+    this.#path = `${folders.run}/last-ready`;
+    this.#last = findLast(host, folders)?.slot ?? -1;
+    this.#lastReady = Number(host.files.read(this.#path) ?? -1);
   }
 
   markReady(slot: number): void {
+    if (slot !== this.#lastReady) this.#files.write(this.#path, String(slot));
     this.#lastReady = slot;
   }
 
