@@ -61,7 +61,7 @@ export async function reconnectInDrain(scene: Scene, revision: string, isOwner: 
   const [old] = machine.status().proxies;
   machine.setTag(revision);
   await machine.logs(/now draining/);
-  // mxagent registers once after 10 s in any case.
+  // mxagent registers once after 5 s in any case.
   await sleep(15_000);
   const reconnect = `http://127.0.0.1:${portsOf(old?.slot ?? 0).status}/reconnect`;
   assert.equal(machine.inside.run('curl', '-sf', '--noproxy', '*', '-XPOST', reconnect).status, 0);

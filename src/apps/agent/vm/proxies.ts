@@ -7,7 +7,7 @@ import { killIfHung } from './hung-agent.ts';
 import { findJoiningDefect } from './joining-defect.ts';
 import { type Folders, slotPath, slots } from './layout.ts';
 import { hasRecordedAnswers } from './old-answers.ts';
-import { keepEntry, register } from './register.ts';
+import { keepEntry, register, registerServing } from './register.ts';
 import {
   fetchAdmin,
   findRunning,
@@ -110,7 +110,9 @@ export class Proxies {
 
   async #check(proxy: Watched): Promise<void> {
     const [{ revision, isDraining = false }, hasEnded] = [proxy, !isRunning(this.#host, proxy)];
-    if (isDraining) keepEntry(this.#host, proxy, { hasEnded, serving: () => this.#open() });
+    const serving = () => this.#open().filter(({ isReported }) => isDraining || isReported);
+    if (isDraining && hasEnded) registerServing(this.#host, serving);
+    else if (isDraining || !proxy.isReported) keepEntry(this.#host, proxy, serving);
     if (hasEnded) {
       // Report the exit at once if another proxy runs, so that it is not drained.
       const mayWait = !isDraining && !(proxy.isReported && this.#watched.size > 1);

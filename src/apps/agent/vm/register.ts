@@ -16,7 +16,7 @@ export function register({ net }: Host, { slot }: Running): void {
  * istiod closes each connection after 30 minutes, so a draining proxy may have connected again and taken the WorkloadEntry back. The second
  * request is for an istiod that notices the end of that proxy late, and then ignores the first one.
  */
-function registerServing(host: Host, serving: () => readonly Running[]): void {
+export function registerServing(host: Host, serving: () => readonly Running[]): void {
   for (const delayMs of [0, 3000])
     host.clock.after(delayMs, () => {
       for (const each of serving()) register(host, each);
@@ -25,30 +25,26 @@ function registerServing(host: Host, serving: () => readonly Running[]): void {
 
 /** Newer versions of Istio write a semicolon after the name of a cluster. */
 const streamsPath = `/stats?usedonly&filter=${encodeURIComponent('cluster.xds-grpc;?.upstream_rq_total')}`;
-/** Each registration costs istiod a full push, and a proxy whose istiod is down keeps opening streams. */
-const streamsEveryMs = 10_000;
+/** istiod deletes a WorkloadEntry 10 s after the end of its stream. */
+const streamsEveryMs = 5000;
 
-const seen = new WeakMap<Running, { atMs: number; streams?: string }>();
+const seen = new WeakMap<Running, { atMs: number; streams: number }>();
 
 /**
- * Call it repeatedly with a draining proxy. When that proxy ends, or opens a new stream to its istiod, the serving proxy registers again.
- * Otherwise the WorkloadEntry would be deleted if that istiod stopped. The first answer counts as a new stream, because one can have
- * opened while the new proxy joined, or while no daemon ran.
+ * Call it repeatedly with a proxy that joins or drains. When that proxy opens a new stream to its istiod, the serving proxy registers again.
+ * Otherwise the WorkloadEntry would be deleted if that proxy lost its istiod. Each registration costs istiod a full push, so the first
+ * stream of a joining proxy does not count. That of a draining one does, because it can have opened after the new proxy has registered.
  */
-export function keepEntry(
-  host: Host,
-  draining: Running,
-  { hasEnded, serving }: { readonly hasEnded: boolean; readonly serving: () => readonly Running[] },
-): void {
-  if (hasEnded) return registerServing(host, serving);
+export function keepEntry(host: Host, other: Running, serving: () => readonly Running[]): void {
   const nowMs = host.clock.nowMs();
-  const last = seen.get(draining) ?? { atMs: nowMs };
-  seen.set(draining, last);
+  const last = seen.getOrInsert(other, { atMs: nowMs, streams: other.isDraining === true ? -1 : 1 });
   if (nowMs - last.atMs < streamsEveryMs) return;
   last.atMs = nowMs;
-  const compare = (streams: string): void => {
-    if (streams !== last.streams) registerServing(host, serving);
+  const compare = (statistic: string): void => {
+    const streams = Number(/: (\d+)/.exec(statistic)?.[1] ?? 0);
+    if (streams <= last.streams) return;
     last.streams = streams;
+    registerServing(host, serving);
   };
-  readAdmin(host, draining.slot)(streamsPath, compare).catch(() => undefined);
+  readAdmin(host, other.slot)(streamsPath, compare).catch(() => undefined);
 }
