@@ -48,6 +48,8 @@ export MINIMUM_DRAIN_DURATION="${PROXY_DRAIN:-10s}" FAIRWAY_DRAIN_DEADLINE="${PR
 # No client reaches a trial, so the control plane must not register it, or use its health, as that of the machine.
 # Empty variables also override `proxyMetadata` in the mesh configuration.
 [ "${PROXY_TRIAL:-false}" = false ] || export ISTIO_META_AUTO_REGISTER_GROUP= ISTIO_META_WORKLOAD_ENTRY=
+# A trial cannot reach the servers of Wasm modules, and retries would take 7.5 s for each.
+[ "${PROXY_TRIAL:-false}" = false ] || export WASM_HTTP_REQUEST_MAX_RETRIES=1
 
 # With TPROXY, Envoy runs as root, as in Istio's package. The rules would send the proxy's user back to Envoy when it connects to the application.
 runner=$user
