@@ -20,7 +20,7 @@ import type { Cloud } from '../../ports/cloud.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
 import { revisionSelectors } from '../move/select-pods.ts';
-import { entriesOf } from '../shared/cluster-objects.ts';
+import { entriesOf, groupLabelsOf } from '../shared/cluster-objects.ts';
 import { readMeshConfigMaps } from '../shared/control-planes.ts';
 import { sharedRead } from '../shared/shared-read.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
@@ -88,6 +88,7 @@ export function machineSources({ cluster, caches, readRules, nowMs }: Inputs, cl
     cloud,
     readConfiguration: revisionSelectors(cluster, nowMs, { isForMachines: true }),
     readMeshes: sharedRead(() => readMeshConfigMaps(cluster), nowMs),
+    readGroups: (namespace: string) => groupLabelsOf(cluster, namespace),
     readReport,
     readEntries: () => readEntries(cluster),
     readRules: async (): Promise<UpdateRules> => {

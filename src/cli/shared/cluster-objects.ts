@@ -5,7 +5,7 @@ import { policyName, tableResource } from '../../core/admission/install/index.ts
 import type { PolicyTable } from '../../core/admission/policy-table/index.ts';
 import { holdsPath } from '../../core/rollout/hold/index.ts';
 import { asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
-import { listPath, ownerOf } from '../../core/workload/index.ts';
+import { type Labels, listPath, ownerOf } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { leanConditions, leanLabels, leanMetadata, smallFields } from './lean-metadata.ts';
 import { list, listIfServed, metadataOnly, type Named } from './list-objects.ts';
@@ -41,6 +41,16 @@ function leanEntry(entry: JsonObject): JsonObject {
     spec: { ...smallFields(spec, ['address', 'serviceAccount']), labels: leanLabels(spec['labels']) },
     status: { conditions: leanConditions(objectAt(entry, 'status')) },
   };
+}
+
+/** The labels that each WorkloadGroup of a namespace gives its entries, by its name. */
+export async function groupLabelsOf(cluster: ApiServer, namespace: string): Promise<ReadonlyMap<string, Labels>> {
+  const path = listPath(['networking.istio.io/v1beta1', 'WorkloadGroup', 'workloadgroups'], namespace);
+  const groups = await listIfServed(cluster, path, undefined, (group) => {
+    const labelsIn = (key: string) => leanLabels(objectAt(objectAt(asObject(group), 'spec'), key)['labels']);
+    return [(group as Named).metadata.name, { ...labelsIn('template'), ...labelsIn('metadata') }] as const;
+  });
+  return new Map(groups);
 }
 
 export async function namespacesOf(cluster: ApiServer): Promise<readonly LabelledNamespace[]> {

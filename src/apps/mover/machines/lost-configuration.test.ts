@@ -8,6 +8,7 @@ import { readConfigurations, withLost } from './lost-configuration.ts';
 const tags = { [tagKeys.group]: 'shop/vm', [tagKeys.cluster]: 'eu', [tagKeys.revision]: '1-2' };
 const machine = { id: 'm', zone: 'a', address: 'ip', isHealthy: true, tags };
 const entry = { metadata: { namespace: 'shop' }, spec: { address: 'ip', labels: { app: 'vm' } } };
+const nothing = { readMeshes: async () => [], readGroups: async () => new Map() };
 
 for (const [what, app, target, expected] of [
   ['an upgrade waits for a policy of the old revision', 'vm', '1-3', 'shop/AuthorizationPolicy/deny'],
@@ -36,11 +37,30 @@ for (const [what, app, target, expected] of [
       [own],
       [entry],
       rules,
-      await readConfigurations([own], rules, { readConfiguration, readMeshes: async () => [] }),
+      await readConfigurations([own], rules, { readConfiguration, ...nothing }),
     );
     const { changes, problems } = decideUpdates(machines, { ...rules, isPaused: what.includes('pause') }, 0);
     const begun = changes.flatMap(({ kind }) => (kind === 'begin' ? kind : []));
     assert.equal([...begun, ...problems.map(({ path }) => path)].join(' '), expected);
+  });
+
+for (const [what, matchLabels, labels, waits] of [
+  ['selects its group', { app: 'vm' }, { app: 'vm' }, true],
+  ['selects a canonical name', { 'service.istio.io/canonical-name': 'vm' }, { app: 'vm' }, true],
+  ['selects another workload', { app: 'web' }, { app: 'vm' }, false],
+  ['may select it, as it has no group', { app: 'web' }, undefined, true],
+] as const)
+  test(`a machine without an entry ${waits ? 'waits' : 'does not wait'} for a policy that ${what}`, async () => {
+    const metadata = { namespace: 'shop', name: 'deny', labels: { 'istio.io/rev': '1-2' } };
+    const spec = { selector: { matchLabels } };
+    const policy = { apiVersion: 'security.istio.io/v1', kind: 'AuthorizationPolicy', metadata, spec };
+    const rules = { targetOf: () => '1-3', slotOf: () => 0, mover: defaultMover };
+    const read = await readConfigurations([machine], rules, {
+      ...nothing,
+      readConfiguration: async () => selectingOf(policy),
+      readGroups: async () => new Map(labels && [['vm', labels]]),
+    });
+    assert.equal(withLost([machine], [], rules, read)[0]?.lost?.length, Number(waits));
   });
 
 for (const [name, paths] of [
@@ -53,7 +73,7 @@ for (const [name, paths] of [
     const rules = { targetOf: () => '1-3', slotOf: () => 0, mover: defaultMover };
     const read = await readConfigurations([machine], rules, {
       readConfiguration: async () => group,
-      readMeshes: async () => [],
+      ...nothing,
     });
     const [found] = withLost([machine], [entry], rules, read);
     assert.deepEqual(
@@ -73,7 +93,11 @@ for (const [target, expected] of [
         data: { mesh: `trustDomain: d${each}` },
       }));
     const rules = { targetOf: () => target, slotOf: () => 0, mover: defaultMover };
-    const read = await readConfigurations([machine], rules, { readConfiguration: async () => [], readMeshes });
+    const read = await readConfigurations([machine], rules, {
+      ...nothing,
+      readConfiguration: async () => [],
+      readMeshes,
+    });
     const { changes, problems } = decideUpdates(withLost([machine], [entry], rules, read), rules, 0);
     const begun = changes.flatMap(({ kind }) => (kind === 'begin' ? kind : []));
     assert.deepEqual([begun, problems.map(({ code }) => code)], [expected, ['revision-differs']]);
@@ -88,8 +112,9 @@ test('two machines share one list of at most 20 lost objects', async () => {
   })).flatMap((each) => selectingOf(each));
   const all = [machine, { ...machine, id: 'n', address: 'other', tags: { ...tags, [tagKeys.group]: 'shop/db' } }];
   const rules = { targetOf: () => '1-1', slotOf: () => 0, mover: defaultMover };
-  const sources = { readConfiguration: async () => objects, readMeshes: async () => [] };
-  const [first, second] = withLost(all, [entry], rules, await readConfigurations(all, rules, sources));
+  const sources = { readConfiguration: async () => objects, ...nothing };
+  const entries = [entry, { ...entry, spec: { address: 'other' } }];
+  const [first, second] = withLost(all, entries, rules, await readConfigurations(all, rules, sources));
   assert.equal(first?.lost?.length, 20);
   assert.equal(first.lost, second?.lost);
 });

@@ -29,12 +29,15 @@ import type { MeshSource } from '../trust-refusal.ts';
 export interface ConfigurationSources extends MeshSource {
   /** The objects of the namespace and of the whole mesh that depend on a revision. */
   readonly readConfiguration: (namespace: string) => Promise<readonly Selecting[]>;
+  /** The labels that each WorkloadGroup of the namespace gives its machines, by its name. */
+  readonly readGroups: (namespace: string) => Promise<ReadonlyMap<string, Labels>>;
 }
 
 interface Configuration {
   readonly objects: readonly Selecting[];
   /** The labels that their selectors use. */
   readonly labelKeys: ReadonlySet<string>;
+  readonly groups: ReadonlyMap<string, Labels>;
   readonly distrust: (route: Route) => Problem | undefined;
 }
 
@@ -72,7 +75,8 @@ async function readFor(namespace: string, sources: ConfigurationSources): Promis
     ...Object.keys(matchLabels),
     ...matchExpressions.map(({ key }) => key),
   ]);
-  return { objects, labelKeys: new Set([revisionKey, ...keys]), distrust };
+  const groups = objects.length === 0 ? new Map<string, Labels>() : await sources.readGroups(namespace);
+  return { objects, labelKeys: new Set([revisionKey, ...keys]), groups, distrust };
 }
 
 export function withLost(
@@ -87,24 +91,31 @@ export function withLost(
     const configuration = configurations.get(route?.namespace);
     if (route === undefined || configuration === undefined) return machine;
     if ('message' in configuration) return { ...machine, lost: [configuration] };
-    return { ...machine, lost: lossesOf(configuration, route, labelsOf(machine, entriesOf(machine)?.[0])) };
+    return {
+      ...machine,
+      lost: lossesOf(configuration, route, labelsOf(machine, entriesOf(machine)?.[0], configuration)),
+    };
   });
 }
 
 /** Comparing each machine with each object can take minutes. So machines share a result if the labels that selectors use are equal. */
 function lossFinder(versions: ProxyVersions) {
   const known = new Map<string, readonly Problem[]>();
-  return ({ objects, labelKeys, distrust }: Configuration, route: Route, all: Labels): readonly Problem[] => {
-    const labels = objectOf(Object.entries(all).filter(([key]) => labelKeys.has(key)));
-    const key = JSON.stringify([route, labels]);
-    const find = () => {
-      const losses = lostSelections(objects, [changeOf(labels, route)], versions);
+  return ({ objects, labelKeys, distrust }: Configuration, route: Route, all: KnownLabels): readonly Problem[] => {
+    const used = { ...all, labels: objectOf(Object.entries(all.labels).filter(([key]) => labelKeys.has(key))) };
+    return known.getOrInsertComputed(JSON.stringify([route, used]), () => {
+      const assumed = used.source === 'none' ? objects.map(forAnyLabels) : objects;
+      const losses = lostSelections(assumed, [changeOf(used, route)], versions);
       return firstLosses(losses, versions, `machines with ${route.target}`).concat(distrust(route) ?? []);
-    };
-    const lost = known.get(key) ?? find();
-    known.set(key, lost);
-    return lost;
+    });
   };
+}
+
+function forAnyLabels(object: Selecting): Selecting {
+  const kept = Object.entries(object.selector.matchLabels ?? {}).filter(
+    ([key]) => key === revisionKey || key === machineGroupKey,
+  );
+  return { ...object, selector: { ...object.selector, matchLabels: objectOf(kept) } };
 }
 
 type Route = Readonly<Record<'namespace' | 'from' | 'target', string>>;
@@ -117,15 +128,24 @@ function routeOf(machine: Reporting, { targetOf }: UpdateRules): Route | undefin
   return target === from || target === revisionOf(machine) ? undefined : { namespace, from, target };
 }
 
-function labelsOf(machine: Machine, entry: WorkloadEntry | undefined): Labels {
-  return { ...entry?.spec?.labels, ...entry?.metadata.labels, [machineGroupKey]: groupOf(machine).split('/')[1] ?? '' };
+interface KnownLabels {
+  readonly labels: Labels;
+  readonly source: 'entry' | 'group' | 'none';
 }
 
-function changeOf(labels: Labels, { namespace, from, target }: Route) {
+/** istiod deletes the entry of a machine that reboots. Its WorkloadGroup still has the labels. */
+function labelsOf(machine: Machine, entry: WorkloadEntry | undefined, { groups }: Configuration): KnownLabels {
+  const name = groupOf(machine).split('/')[1] ?? '';
+  const own = entry === undefined ? groups.get(name) : { ...entry.spec?.labels, ...entry.metadata.labels };
+  const source = entry === undefined ? 'group' : 'entry';
+  return { labels: { ...own, [machineGroupKey]: name }, source: own === undefined ? 'none' : source };
+}
+
+function changeOf({ labels, source }: KnownLabels, { namespace, from, target }: Route) {
   return {
     namespace,
-    // No controller or injector adds labels to a machine.
-    areComplete: true as const,
+    // A group lacks the labels that istioctl adds to those of a machine, such as its canonical name.
+    ...(source === 'entry' && { areComplete: true as const }),
     before: { ...labels, ...(from !== '' && { [revisionKey]: from }) },
     after: { ...labels, [revisionKey]: target },
   };

@@ -85,6 +85,7 @@ class Simulation {
       },
       readMeshes: async () => [],
       readConfiguration: async () => [],
+      readGroups: async () => new Map(),
       readEntries: () => call(() => this.vms.filter(({ isHealthy }) => isHealthy).map(entryOf)),
       // An idle mxagent may not have read its new tag yet.
       readReport: (id) =>

@@ -21,6 +21,7 @@ async function metricsAfter(list: Cloud['list']): Promise<string> {
     readEntries: none,
     readMeshes: async () => [],
     readConfiguration: none,
+    readGroups: async () => new Map(),
     readReport: nothing,
   };
   await leadMachines(

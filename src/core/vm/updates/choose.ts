@@ -41,7 +41,7 @@ export function chooseMachines(group: Group): Choice {
   const returning = pending.filter(rollbackTest(target, group));
   const failed = failedMachines(group, returning.length === 0 && (pending.length > 0 || isUpgrading(group)));
   const isStopped = hasTooManyFailures(group, failed);
-  // The labels of a machine without an entry are not known, so the whole group waits.
+  // A machine without an entry may have more labels than its WorkloadGroup, so the whole group waits.
   const lost = returning.length > 0 ? [] : lostProblems(group, pending);
   const back = isPaused ? [] : returning;
   const isWaiting = isPaused || isStopped || back.length > 0 || lost.length > 0;
