@@ -8,12 +8,22 @@ import { readConfigurations, withLost } from './lost-configuration.ts';
 const tags = { [tagKeys.group]: 'shop/vm', [tagKeys.cluster]: 'eu', [tagKeys.revision]: '1-2' };
 const machine = { id: 'm', zone: 'a', address: 'ip', isHealthy: true, tags };
 const entry = { metadata: { namespace: 'shop' }, spec: { address: 'ip', labels: { app: 'vm' } } };
+const otherSelectors: Readonly<Record<string, object>> = {
+  pod: { 'statefulset.kubernetes.io/pod-name': 'db-0' },
+  canonical: { 'service.istio.io/canonical-name': 'vm' },
+};
 const nothing = { readMeshes: async () => [], readGroups: async () => new Map() };
 
 for (const [what, app, target, expected] of [
   ['an upgrade waits for a policy of the old revision', 'vm', '1-3', 'shop/AuthorizationPolicy/deny'],
   ['an upgrade does not wait for the policy of another workload', 'web', '1-3', 'begin'],
   ['an upgrade does not wait for the policy of a pod', 'pod', '1-3', 'begin'],
+  [
+    'an upgrade waits for a policy for a label that the entry lacks',
+    'canonical',
+    '1-3',
+    'shop/AuthorizationPolicy/deny',
+  ],
   ['a rollback only names the policy', 'vm', '1-1', 'begin shop/AuthorizationPolicy/deny'],
   ['an upgrade waits if the configuration cannot be read', 'unread', '1-3', 'shop'],
   ['a rollback does not wait if the configuration cannot be read', 'unread', '1-1', 'begin shop'],
@@ -25,7 +35,7 @@ for (const [what, app, target, expected] of [
       apiVersion: 'security.istio.io/v1',
       kind: 'AuthorizationPolicy',
       metadata: { namespace: 'shop', name: 'deny', labels: { 'istio.io/rev': '1-2' } },
-      spec: { selector: { matchLabels: app === 'pod' ? { 'statefulset.kubernetes.io/pod-name': 'db-0' } : { app } } },
+      spec: { selector: { matchLabels: otherSelectors[app] ?? { app } } },
     };
     const rules = { targetOf: () => target, slotOf: () => 0, mover: defaultMover };
     const readConfiguration = () =>

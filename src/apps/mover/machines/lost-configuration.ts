@@ -104,17 +104,18 @@ function lossFinder(versions: ProxyVersions) {
   return ({ objects, labelKeys, distrust }: Configuration, route: Route, all: KnownLabels): readonly Problem[] => {
     const used = { ...all, labels: objectOf(Object.entries(all.labels).filter(([key]) => labelKeys.has(key))) };
     return known.getOrInsertComputed(JSON.stringify([route, used]), () => {
-      const assumed = used.source === 'none' ? objects.map(forAnyLabels) : objects;
-      const losses = lostSelections(assumed, [changeOf(used, route)], versions);
+      const assumed = objects.map((each) => withoutUnknownLabels(each, used));
+      const losses = lostSelections(assumed, [changeOf(used.labels, route)], versions);
       return firstLosses(losses, versions, `machines with ${route.target}`).concat(distrust(route) ?? []);
     });
   };
 }
 
-function forAnyLabels(object: Selecting): Selecting {
-  const kept = Object.entries(object.selector.matchLabels ?? {}).filter(
-    ([key]) => key === revisionKey || key === machineGroupKey,
-  );
+/** Labels that the machine may have are assumed to match. istioctl gives it a canonical name and revision. */
+function withoutUnknownLabels(object: Selecting, { labels, hasSource }: KnownLabels): Selecting {
+  const isKnown = (key: string): boolean =>
+    key === revisionKey || Object.hasOwn(labels, key) || (hasSource && !key.startsWith('service.istio.io/canonical-'));
+  const kept = Object.entries(object.selector.matchLabels ?? {}).filter(([key]) => isKnown(key));
   return { ...object, selector: { ...object.selector, matchLabels: objectOf(kept) } };
 }
 
@@ -130,22 +131,22 @@ function routeOf(machine: Reporting, { targetOf }: UpdateRules): Route | undefin
 
 interface KnownLabels {
   readonly labels: Labels;
-  readonly source: 'entry' | 'group' | 'none';
+  /** Whether the machine has an entry or a group. Otherwise it can have any labels. */
+  readonly hasSource: boolean;
 }
 
-/** istiod deletes the entry of a machine that reboots. Its WorkloadGroup still has the labels. */
+/** istiod deletes the entry of a machine that reboots, and an entry that a user has written lacks the labels of the machine's group. */
 function labelsOf(machine: Machine, entry: WorkloadEntry | undefined, { groups }: Configuration): KnownLabels {
   const name = groupOf(machine).split('/')[1] ?? '';
-  const own = entry === undefined ? groups.get(name) : { ...entry.spec?.labels, ...entry.metadata.labels };
-  const source = entry === undefined ? 'group' : 'entry';
-  return { labels: { ...own, [machineGroupKey]: name }, source: own === undefined ? 'none' : source };
+  const labels = { ...groups.get(name), ...entry?.spec?.labels, ...entry?.metadata.labels, [machineGroupKey]: name };
+  return { labels, hasSource: entry !== undefined || groups.has(name) };
 }
 
-function changeOf({ labels, source }: KnownLabels, { namespace, from, target }: Route) {
+function changeOf(labels: Labels, { namespace, from, target }: Route) {
   return {
     namespace,
-    // A group lacks the labels that istioctl adds to those of a machine, such as its canonical name.
-    ...(source === 'entry' && { areComplete: true as const }),
+    // No controller adds labels to a machine.
+    areComplete: true as const,
     before: { ...labels, ...(from !== '' && { [revisionKey]: from }) },
     after: { ...labels, [revisionKey]: target },
   };
