@@ -142,7 +142,7 @@ export interface ServerResponse {
   readonly status: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body: string | Uint8Array | AsyncIterable<Uint8Array>;
-  /** Called after the last byte was written. */
+  /** Called after the last byte was written. For a streamed body, it is also called if the connection fails. */
   readonly afterwards?: () => void;
 }
 

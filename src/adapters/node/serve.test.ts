@@ -33,6 +33,25 @@ test('a busy server keeps more connections waiting than Envoy opens', async (t) 
   assert.equal(spawnSync(process.execPath, ['-e', client], { timeout: 20_000 }).status, 0);
 });
 
+test('a streamed answer that its client does not read ends only with the connection', async (t) => {
+  const [read, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const events: string[] = [];
+  async function* body(): AsyncIterable<Uint8Array> {
+    read.resolve();
+    yield await Promise.resolve(new Uint8Array(64 * 2 ** 20));
+  }
+  const server = await serve(0, () => Promise.resolve({ status: 200, body: body(), afterwards: ended.resolve }));
+  t.after(server.end);
+  const socket = connect(server.port, '127.0.0.1').pause();
+  socket.write('GET / HTTP/1.1\r\nhost: x\r\n\r\n');
+  const reported = ended.promise.then(() => events.push('ended'));
+  await Promise.all([read.promise, once(socket, 'readable')]);
+  events.push('closed');
+  socket.destroy();
+  await reported;
+  assert.deepEqual(events, ['closed', 'ended']);
+});
+
 const get = 'GET / HTTP/1.1\r\nhost: x\r\n';
 for (const [what, text, answers] of [
   ['several requests', `${get}\r\n`.repeat(100), 1],

@@ -117,10 +117,9 @@ async function reply(answer: RequestHandler, request: IncomingMessage, response:
   response.writeHead(status, { ...headers, vary: 'accept-encoding', ...coded });
   const source = Readable.from(isText ? [Buffer.from(body)] : body, { objectMode: false });
   const end = { signal: AbortSignal.timeout(longestAnswerMs) };
-  await (coding === undefined
-    ? pipeline(source, response, end)
-    : pipeline(source, compressor[coding](), response, end));
-  afterwards?.();
+  const sent =
+    coding === undefined ? pipeline(source, response, end) : pipeline(source, compressor[coding](), response, end);
+  await sent.finally(afterwards);
 }
 
 /** Smaller responses are not compressed. */

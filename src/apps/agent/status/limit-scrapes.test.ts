@@ -21,8 +21,10 @@ test('more scrapes than the limit are rejected until others have ended, and unre
   const answers = await Promise.all(Array.from({ length: mostScrapes + 5 }, () => handler(request)));
   assert.deepEqual([scrapes, answers.filter(({ status }) => status === 503).length], [mostScrapes, 5]);
   assert.equal((await handler({ ...request, remoteAddress: '10.0.0.8' })).status, 200, 'another client');
-  const [first] = answers.map(({ body }) => body as AsyncIterable<Uint8Array>);
-  await first?.[Symbol.asyncIterator]().return?.();
+  const [first, second] = answers;
+  first?.afterwards?.();
+  // This one still counts, because its client has not received all of it.
+  await (second!.body as AsyncIterable<Uint8Array>)[Symbol.asyncIterator]().return?.();
   assert.equal((await handler(request)).status, 503, 'within the same second');
   await host.advance(1000);
   assert.deepEqual([(await handler(request)).status, (await handler(request)).status], [200, 503]);

@@ -2,7 +2,6 @@
 // of the application, which go through the same server, would time out, and the kubelet would restart the application.
 // Each client has its own limit, so that no pod can keep Prometheus out.
 import type { HostClock, RequestHandler, ServerResponse } from '../../../ports/host.ts';
-import { withEnd } from './with-end.ts';
 
 /** Of one client: at once, and within a second. Prometheus needs one in 15 seconds. */
 export const mostScrapes = 25;
@@ -26,8 +25,8 @@ export function limitScrapes(scrape: RequestHandler, clock: HostClock): RequestH
     });
     const cancel = clock.after(longestMs, finish);
     try {
-      const response = await scrape(request);
-      return { ...response, body: withEnd(response.body, finish) };
+      // The end of the body is too early: its last piece can have megabytes, which stay in memory until the client reads them.
+      return { ...(await scrape(request)), afterwards: finish };
     } catch (error) {
       finish();
       throw error;
