@@ -41,21 +41,21 @@ export function chooseMachines(group: Group): Choice {
   const returning = pending.filter(rollbackTest(target, group));
   const failed = failedMachines(group, returning.length === 0 && (pending.length > 0 || isUpgrading(group)));
   const isStopped = hasTooManyFailures(group, failed);
-  // A machine without an entry may have more labels than its WorkloadGroup, so the whole group waits.
   const lost = returning.length > 0 ? [] : lostProblems(group, pending);
   const back = isPaused ? [] : returning;
   const isWaiting = isPaused || isStopped || back.length > 0 || lost.length > 0;
   const due = isWaiting ? [] : pending.filter(upgradeTest(group));
+  const upgrades = chooseUpgrades(due, group);
   return {
     chosen: [
       ...chooseFirstRevisions(group, isStopped || lost.length > 0),
-      ...[...chooseRollbacks(back, group), ...chooseUpgrades(due, group)].map((each) => [each, target] as const),
+      ...[...chooseRollbacks(back, group), ...upgrades].map((each) => [each, target] as const),
     ],
     problems: [
       ...(isStopped ? [stopped(group, failed)] : []),
       ...machines.flatMap((each) => machineProblem(each, group) ?? []),
       ...lost,
-      ...limitProblems(group, isWaiting || removedIn(group, 'upgrade').length === 0 ? due : pending),
+      ...limitProblems(group, isWaiting || removedIn(group, 'upgrade').length === 0 ? due : pending, upgrades),
       ...rollbackProblems(group, back),
     ],
   };

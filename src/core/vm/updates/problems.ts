@@ -76,6 +76,7 @@ function rollbackLosses(back: readonly Machine[]): readonly UpdateProblem[] {
   }));
 }
 
+/** The whole group waits, because a machine without an entry may have more labels than its WorkloadGroup. */
 export function lostProblems({ name }: Group, pending: readonly Machine[]): readonly UpdateProblem[] {
   return lossesOf(pending).map((each) => ({
     ...each,
@@ -98,7 +99,12 @@ function withoutEntries({ name, target }: Group): Problem {
   return { code: 'machine-group', severity: 'warning', path: name, message, hint };
 }
 
-export function limitProblems(group: Group, due: readonly Machine[]): readonly UpdateProblem[] {
+/** @param chosen the due machines whose updates begin now */
+export function limitProblems(
+  group: Group,
+  due: readonly Machine[],
+  chosen: readonly Machine[],
+): readonly UpdateProblem[] {
   const { machines, name: path } = group;
   if (due.length === 0) return [];
   const common = { code: 'group-limit', severity: 'warning', path } as const;
@@ -108,7 +114,7 @@ export function limitProblems(group: Group, due: readonly Machine[]): readonly U
     return [{ ...common, message: 'maxUnavailable lets all machines change at once', hint: 'lower it in fairway.yml' }];
   // A machine can be unhealthy for a moment during its update.
   const unhealthy = machines.filter((each) => !each.isHealthy && updateOf(each) !== 'running');
-  if (unhealthy.length < limitOf(group)) return [];
+  if (unhealthy.length < limitOf(group) || chosen.length === due.length) return [];
   const message = `updates wait, because machines without a healthy WorkloadEntry use up maxUnavailable: ${namesOf(unhealthy)}`;
   // `machineProblem` reports an unfinished update as stuck, after 30 minutes.
   const hint = unhealthy.some((each) => isBroken(each, group)) ? `${backHint}; otherwise ${repairHint}` : repairHint;
