@@ -13,6 +13,7 @@ for (const [what, before, after, expected] of [
     ['edit-unproven'],
   ],
   ['the same value behind a merge key', 'a: &a {b: 1}\nc: *a', 'a: &a {b: 1}\nc: {<<: *a}', []],
+  ['a merge key without a mapping', 'a: {<<: null}', 'a: {<<: null}', ['edit-unproven']],
   ['lists that are nested as keys', nestedKeys, nestedKeys, []],
 ] as const)
   test(`the second parser reports ${expected[0] ?? 'nothing'} for ${what}`, () => {

@@ -14,15 +14,23 @@ interface Changed {
 /** A problem for each document in which the second parser finds other changes than those of the mutators. */
 export function verifyChanges(changes: readonly Changed[], mutators: readonly Mutator[]): readonly Problem[] {
   const keys = new Set(mutators.flatMap(namesOf));
-  return changes
-    .filter(({ before, after }) => !equalExceptKeys(read(before), read(after), keys))
-    .map(({ document }) => ({
-      code: 'edit-unproven',
-      severity: 'error',
-      document,
-      message: 'another YAML parser reads the changed document differently',
-      hint: 'write the pod template without anchors, tags and merge keys',
-    }));
+  return changes.flatMap((changed): readonly Problem[] => {
+    const text = differenceOf(changed, keys);
+    return text === undefined
+      ? []
+      : [{ code: 'edit-unproven', severity: 'error', document: changed.document, ...text }];
+  });
+}
+
+function differenceOf({ before, after }: Changed, keys: ReadonlySet<string>) {
+  try {
+    if (equalExceptKeys(read(before), read(after), keys)) return undefined;
+    const hint = 'write the pod template without anchors, tags and merge keys';
+    return { message: 'another YAML parser reads the changed document differently', hint };
+  } catch (error) {
+    const hint = 'check its aliases, and that the value of each `<<` is a mapping or a list of mappings';
+    return { message: `another YAML parser cannot read the document: ${(error as Error).message}`, hint };
+  }
 }
 
 function read(bytes: ByteString): unknown {
