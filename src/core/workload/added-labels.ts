@@ -33,13 +33,10 @@ export function forPod(selector: Selector, labels: Labels): Selector {
   return onlyKnown(selector, (key) => Object.hasOwn(labels, key) || !ofIstiod.test(key));
 }
 
-/** The conditions of a selector for the labels of istiod, in a fixed order. */
-export function istiodConditions({ matchLabels = {} }: Selector): readonly string[] {
-  const keys = Object.keys(matchLabels).filter((key) => ofIstiod.test(key));
-  return keys.toSorted().map((key) => `${key}=${matchLabels[key]}`);
-}
-
-function onlyKnown({ matchLabels = {}, matchExpressions = [] }: Selector, isKnown: (key: string) => boolean): Selector {
+export function onlyKnown(
+  { matchLabels = {}, matchExpressions = [] }: Selector,
+  isKnown: (key: string) => boolean,
+): Selector {
   return {
     matchLabels: objectOf(Object.entries(matchLabels).filter(([key]) => isKnown(key))),
     matchExpressions: matchExpressions.filter(({ key }) => isKnown(key)),

@@ -1,7 +1,7 @@
 // Which objects lose pods that get another revision: a Service its endpoints, Istio's configuration its proxies.
-import { forPod, forTemplate, isAddedLabel, withoutLaterLabels } from './added-labels.ts';
+import { forPod, forTemplate, isAddedLabel, onlyKnown, withoutLaterLabels } from './added-labels.ts';
 import { boundPath } from './bound-config.ts';
-import { controlPlaneNamespace, type Labels, revisionKey } from './labels.ts';
+import { controlPlaneNamespace, revisionKey } from './labels.ts';
 import { replacementTest } from './replacements.ts';
 import { type ChangedPods, discoveryKind, type ProxyVersions, rootSuffix, type Selecting } from './selecting.ts';
 import { type Selector, selects } from './selector.ts';
@@ -57,16 +57,16 @@ function lossTest(all: readonly Selecting[], versions: ProxyVersions) {
     if (!isNear(selecting, pods.namespace)) return false;
     const selector =
       selecting.kind === 'Service' ? withoutLaterLabels(selecting.selector, pods.before) : selecting.selector;
-    if (hasOtherValue(selector, pods.before)) return false;
+    if (hasOtherValue(selector, pods)) return false;
     if (selecting.isTooLarge === true || gains(selecting, pods)) return true;
     return loses(withRevisions({ ...selecting, selector }, pods, versions), pods) && !isReplaced(selecting, pods);
   };
 }
 
 /** A quick test that decides most pairs of a selector and pods. */
-function hasOtherValue({ matchLabels = {} }: Selector, labels: Labels): boolean {
+function hasOtherValue({ matchLabels = {} }: Selector, { before, mayHave }: ChangedPods): boolean {
   for (const key in matchLabels)
-    if (key !== revisionKey && labels[key] !== matchLabels[key] && !isAddedLabel(key)) return true;
+    if (key !== revisionKey && before[key] !== matchLabels[key] && !isAddedLabel(key) && !mayHave?.(key)) return true;
   return false;
 }
 
@@ -119,8 +119,9 @@ function gains({ kind, selector }: Selecting, pods: ChangedPods): boolean {
   return excludesOld === true && selects(applicable(selector, pods), pods.after);
 }
 
-function applicable(selector: Selector, { before, areComplete }: ChangedPods): Selector {
-  return (areComplete === true ? forPod : forTemplate)(selector, before);
+function applicable(selector: Selector, { before, areComplete, mayHave }: ChangedPods): Selector {
+  const known = (areComplete === true ? forPod : forTemplate)(selector, before);
+  return mayHave === undefined ? known : onlyKnown(known, (key) => key === revisionKey || !mayHave(key));
 }
 
 function withoutRevision({ matchLabels = {}, matchExpressions = [] }: Selector): Selector {

@@ -1,6 +1,5 @@
 // A copy of the configuration for the new revision replaces the one for the old revision. Its name differs only in numbers. Other names
 // count if the pods get as many objects as they lose. Each patch of an EnvoyFilter counts as an object.
-import { istiodConditions } from './added-labels.ts';
 import { boundPath } from './bound-config.ts';
 import { minorOf } from './istio-version.ts';
 import { type Labels, revisionKey } from './labels.ts';
@@ -20,12 +19,31 @@ export function replacementTest(all: readonly Selecting[], versions: ProxyVersio
       pods.before[revisionKey] ??
       selecting.selector.matchLabels?.[revisionKey] ??
       guessRevision(selecting, pods, versions);
-    const [before, after] = [stemsOf(purpose, pods, revision), stemsOf(purpose, pods)];
-    const [old = 0, now = 0] = [before, after].map(({ byStem }) => byStem.get(stemOf(selecting))?.length);
+    const before = countAlike(selecting, pods, stemsOf(purpose, pods, revision));
+    const after = countAlike(selecting, pods, stemsOf(purpose, pods));
     // Without the old version, it is not known which other patches have applied.
     const isUnknown = selecting.versions !== undefined && versions.versionOf(revision) === undefined;
-    return now >= (isUnknown ? 1 : Math.max(1, old)) || (before.count > 0 && after.count >= before.count);
+    return after.ofStem >= (isUnknown ? 1 : Math.max(1, before.ofStem)) || (before.all > 0 && after.all >= before.all);
   };
+}
+
+/** An object that selects the pods only by an assumption counts only if the original needs the same one. It may be for another workload or cluster. */
+function countAlike(selecting: Selecting, pods: ChangedPods, stems: ReadonlyMap<string, Stems>) {
+  const counts = { all: 0, ofStem: 0 };
+  for (const assumption of new Set(['', assumptionOf(selecting, pods)])) {
+    counts.all += stems.get(assumption)?.count ?? 0;
+    counts.ofStem += stems.get(assumption)?.byStem.get(stemOf(selecting))?.length ?? 0;
+  }
+  return counts;
+}
+
+/** The conditions for labels that the pods are not known to have, such as those that istiod or an injector adds. */
+function assumptionOf({ selector: { matchLabels = {} } }: Selecting, { before }: ChangedPods): string {
+  const keys = Object.keys(matchLabels).filter((key) => key !== revisionKey && !Object.hasOwn(before, key));
+  return keys
+    .toSorted()
+    .map((key) => `${key}=${matchLabels[key]}`)
+    .join();
 }
 
 /** Guesses the old revision: one or two minor versions before the new one. Returns '' if the patch matches neither. */
@@ -46,19 +64,22 @@ interface Stems {
   readonly count: number;
 }
 
-/** The selectors with this purpose that select the pods after the change, or with `oldRevision` before it. */
-type StemsOf = (purpose: string, pods: ChangedPods, oldRevision?: string) => Stems;
+/** The selectors with this purpose that select the pods after the change, or with `oldRevision` before it. By their assumption. */
+type StemsOf = (purpose: string, pods: ChangedPods, oldRevision?: string) => ReadonlyMap<string, Stems>;
 
 /** Keeps its results, because one EnvoyFilter can have thousands of patches with the same purpose. */
 function stemFinder(all: readonly Selecting[], applies: Applies): StemsOf {
-  const known = new Map<ChangedPods, Map<string, Stems>>();
+  const known = new Map<ChangedPods, Map<string, ReturnType<StemsOf>>>();
   let byPurpose: ReadonlyMap<string | undefined, readonly Selecting[]> | undefined;
   const find: StemsOf = (purpose, pods, oldRevision) => {
     byPurpose ??= Map.groupBy(all, purposeOf);
     const labels = oldRevision === undefined ? pods.after : { ...pods.before, [revisionKey]: oldRevision };
     const assumed = oldRevision === undefined ? pods : { ...pods, before: labels };
     const found = byPurpose.get(purpose)?.filter((each) => applies(each, assumed, labels)) ?? [];
-    return { byStem: Map.groupBy(found, stemOf), count: found.length };
+    const groups = Map.groupBy(found, (each) => assumptionOf(each, pods));
+    return new Map(
+      Array.from(groups, ([key, some]) => [key, { byStem: Map.groupBy(some, stemOf), count: some.length }]),
+    );
   };
   return (purpose, pods, oldRevision) => {
     const key = JSON.stringify([purpose, oldRevision]);
@@ -75,7 +96,5 @@ function purposeOf(selecting: Selecting): string | undefined {
   const { path, versions, kind, namespace, effect = '', isTooLarge, limitsIstiod } = selecting;
   const isReplaceable = versions !== undefined || path === boundPath || limitsIstiod === true;
   if (isTooLarge === true || !isReplaceable) return undefined;
-  // The pods' cluster and node are unknown here. So a copy counts only if it selects the same ones as the original.
-  const place = istiodConditions(selecting.selector).join();
-  return `${namespace} ${versions?.applyTo ?? kind} ${stemOf({ name: effect })} ${place}`;
+  return `${namespace} ${versions?.applyTo ?? kind} ${stemOf({ name: effect })}`;
 }

@@ -25,6 +25,8 @@ export interface ChangedPods {
   readonly after: Labels;
   /** The labels are those of a running pod, and not of a template. */
   readonly areComplete?: true;
+  /** Whether they may have a further label that `before` lacks. Conditions for it are assumed to match. */
+  readonly mayHave?: (key: string) => boolean;
 }
 
 /** The versions of the proxies of each revision. */

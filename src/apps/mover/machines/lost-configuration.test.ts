@@ -73,6 +73,28 @@ for (const [what, matchLabels, labels, waits] of [
     assert.equal(withLost([machine], [], rules, read)[0]?.lost?.length, Number(waits));
   });
 
+const canonical = (name: string) => ({ 'service.istio.io/canonical-name': name });
+const exporter = { ...entry, spec: { address: 'ip', labels: { app: 'exporter' } } };
+
+for (const [what, entries, lost, copy, waits] of [
+  ['the copy is for another canonical name', [entry], { app: 'vm' }, canonical('web'), true],
+  ['the copy is for another workload, and no labels are known', [], { app: 'vm' }, { app: 'web' }, true],
+  ['the policy selects its second entry', [exporter, entry], { app: 'vm' }, { app: 'web' }, true],
+  ['the copy has the same canonical name', [entry], canonical('vm'), canonical('vm'), false],
+  ['the copy selects it by a known label', [entry], canonical('vm'), { app: 'vm' }, false],
+] as const)
+  test(`a machine ${waits ? 'waits' : 'does not wait'} if ${what}`, async () => {
+    const policy = (name: string, revision: string, matchLabels: object) => {
+      const metadata = { namespace: 'shop', name, labels: { 'istio.io/rev': revision } };
+      const object = { apiVersion: 'security.istio.io/v1', kind: 'AuthorizationPolicy', metadata };
+      return selectingOf(Object.assign(object, { spec: { selector: { matchLabels } } }));
+    };
+    const rules = { targetOf: () => '1-3', slotOf: () => 0, mover: defaultMover };
+    const readConfiguration = async () => [...policy('deny', '1-2', lost), ...policy('other', '1-3', copy)];
+    const read = await readConfigurations([machine], rules, { ...nothing, readConfiguration });
+    assert.equal(withLost([machine], entries, rules, read)[0]?.lost?.length, Number(waits));
+  });
+
 for (const [name, paths] of [
   ['vm', ['shop/WorkloadGroup/vm']],
   ['other', []],

@@ -16,6 +16,7 @@ import {
 } from '../../../core/vm/updates/index.ts';
 import {
   distrustProblem,
+  gatewayNameKey,
   isConfiguration,
   type Labels,
   lostSelections,
@@ -79,6 +80,9 @@ async function readFor(namespace: string, sources: ConfigurationSources): Promis
   return { objects, labelKeys: new Set([revisionKey, ...keys]), groups, distrust };
 }
 
+/** A machine has one entry for each of its workloads. The limit keeps a team from delaying the mover with thousands. */
+const mostEntries = 20;
+
 export function withLost(
   machines: readonly Machine[],
   entries: readonly WorkloadEntry[],
@@ -91,10 +95,9 @@ export function withLost(
     const configuration = configurations.get(route?.namespace);
     if (route === undefined || configuration === undefined) return machine;
     if ('message' in configuration) return { ...machine, lost: [configuration] };
-    return {
-      ...machine,
-      lost: lossesOf(configuration, route, labelsOf(machine, entriesOf(machine)?.[0], configuration)),
-    };
+    const own = entriesOf(machine)?.slice(0, mostEntries) ?? [undefined];
+    const losses = own.map((entry) => lossesOf(configuration, route, labelsOf(machine, entry, configuration)));
+    return { ...machine, lost: losses.find(({ length }) => length > 0) ?? [] };
   });
 }
 
@@ -104,19 +107,10 @@ function lossFinder(versions: ProxyVersions) {
   return ({ objects, labelKeys, distrust }: Configuration, route: Route, all: KnownLabels): readonly Problem[] => {
     const used = { ...all, labels: objectOf(Object.entries(all.labels).filter(([key]) => labelKeys.has(key))) };
     return known.getOrInsertComputed(JSON.stringify([route, used]), () => {
-      const assumed = objects.map((each) => withoutUnknownLabels(each, used));
-      const losses = lostSelections(assumed, [changeOf(used.labels, route)], versions);
+      const losses = lostSelections(objects, [changeOf(used, route)], versions);
       return firstLosses(losses, versions, `machines with ${route.target}`).concat(distrust(route) ?? []);
     });
   };
-}
-
-/** Labels that the machine may have are assumed to match. istioctl gives it a canonical name and revision. */
-function withoutUnknownLabels(object: Selecting, { labels, hasSource }: KnownLabels): Selecting {
-  const isKnown = (key: string): boolean =>
-    key === revisionKey || Object.hasOwn(labels, key) || (hasSource && !key.startsWith('service.istio.io/canonical-'));
-  const kept = Object.entries(object.selector.matchLabels ?? {}).filter(([key]) => isKnown(key));
-  return { ...object, selector: { ...object.selector, matchLabels: objectOf(kept) } };
 }
 
 type Route = Readonly<Record<'namespace' | 'from' | 'target', string>>;
@@ -142,11 +136,15 @@ function labelsOf(machine: Machine, entry: WorkloadEntry | undefined, { groups }
   return { labels, hasSource: entry !== undefined || groups.has(name) };
 }
 
-function changeOf(labels: Labels, { namespace, from, target }: Route) {
+function changeOf({ labels, hasSource }: KnownLabels, { namespace, from, target }: Route) {
+  // istioctl gives a machine a canonical name and revision, which its entry can lack.
+  const isPossible = (key: string) =>
+    hasSource ? key.startsWith('service.istio.io/canonical-') : key !== gatewayNameKey;
   return {
     namespace,
     // No controller adds labels to a machine.
     areComplete: true as const,
+    mayHave: (key: string) => !Object.hasOwn(labels, key) && isPossible(key),
     before: { ...labels, ...(from !== '' && { [revisionKey]: from }) },
     after: { ...labels, [revisionKey]: target },
   };
