@@ -84,15 +84,15 @@ export interface Container {
   readonly imagePullPolicy?: string;
   readonly securityContext?: object;
   readonly startupProbe?: { readonly periodSeconds?: number };
-  readonly readinessProbe?: Readonly<
-    Partial<Record<'periodSeconds' | 'timeoutSeconds' | 'successThreshold' | 'failureThreshold', number>>
-  >;
-  readonly livenessProbe?: {
-    readonly exec?: object;
-    readonly failureThreshold?: number;
-    readonly periodSeconds?: number;
-  };
+  readonly readinessProbe?: Probe;
+  readonly livenessProbe?: Probe;
 }
+
+type Probe = Readonly<
+  Partial<Record<'periodSeconds' | 'timeoutSeconds' | 'successThreshold' | 'failureThreshold', number>>
+> & {
+  readonly exec?: { readonly command?: readonly string[] };
+};
 
 export interface Variable {
   readonly name: string;

@@ -15,6 +15,7 @@ import {
   proxyStatusOf,
 } from './pod.ts';
 import { longestGraceSeconds, longestMoveMs } from './policy.ts';
+import { probeRefusal } from './probe-refusal.ts';
 import { type Destination, hasBridgeTo, isDrained, recordOf } from './record.ts';
 import { configOf } from './variables.ts';
 
@@ -44,9 +45,8 @@ export function podRefusal(pod: Pod, isRescue = false): Refusal | undefined {
  */
 export function bridgeRefusal(pod: Pod, to: Destination, use?: MemoryUse): Refusal | undefined {
   const memory = hasBridgeTo(pod, to) ? undefined : memoryRefusal(pod, use);
-  return (
-    jobRefusal(pod) ?? hookRefusal(pod) ?? portRefusal(pod) ?? settingsRefusal(pod) ?? socketRefusal(pod) ?? memory
-  );
+  const ofRestart = jobRefusal(pod) ?? hookRefusal(pod) ?? probeRefusal(pod);
+  return ofRestart ?? portRefusal(pod) ?? settingsRefusal(pod) ?? socketRefusal(pod) ?? memory;
 }
 
 /** For a move whose bridge would stay. A bridge that shares sockets gets its certificates from the other bridge, which the move ends. */

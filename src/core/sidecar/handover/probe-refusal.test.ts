@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Pod } from './pod.ts';
+import { bridgeRefusal } from './refusal.ts';
+import { injectedPod } from './testing/pod.ts';
+
+const to = { revision: 'new', image: 'proxyv2:new', address: 'istiod-new:15012' };
+
+for (const [kind, command, moves] of [
+  ['readinessProbe', 'curl -sf http://127.0.0.1:15000/ready', false],
+  ['livenessProbe', 'pilot-agent request GET ready', false],
+  ['livenessProbe', 'sh -c curl localhost:15000/server_info | grep LIVE', false],
+  ['readinessProbe', 'curl -sf localhost:15020/healthz/ready', true],
+  ['startupProbe', 'curl -sf localhost:15000/ready', true],
+] as const)
+  test(`a pod whose ${kind} runs ${command} ${moves ? 'moves' : 'does not move'} in place`, () => {
+    const injected = injectedPod('old');
+    const probed = { name: 'probed', [kind]: { exec: { command: command.split(' ') } } };
+    const pod: Pod = { ...injected, spec: { ...injected.spec, containers: [...injected.spec.containers, probed] } };
+    assert.equal(bridgeRefusal(pod, to) === undefined, moves);
+  });

@@ -1,0 +1,20 @@
+// Finds probes that ask the pod's own Envoy for its state. From Envoy 1.40 on, they fail during the whole drain (`retireRequests`), although the
+// bridge serves. A pod does not show its version of Envoy, so this applies to all.
+import type { Refusal } from './memory.ts';
+import { hasRunningBridge, type Pod } from './pod.ts';
+import { isDrained } from './record.ts';
+
+const asksForState = /(?::15000\/|\brequest GET \/?)(?:ready|server_info)\b/;
+
+/** A move that has begun is finished, because only a restart makes the probe pass again. */
+export function probeRefusal(pod: Pod): Refusal | undefined {
+  if (isDrained(pod) || hasRunningBridge(pod)) return undefined;
+  const found = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].find(({ readinessProbe, livenessProbe }) =>
+    [readinessProbe, livenessProbe].some((probe) => asksForState.test(probe?.exec?.command?.join(' ') ?? '')),
+  );
+  if (found === undefined) return undefined;
+  return {
+    because: `a probe of ${found.name} asks the admin port of Envoy, and can fail while the old proxy drains`,
+    hint: 'let the probe ask localhost:15020/healthz/ready, or restart the pod instead',
+  };
+}
