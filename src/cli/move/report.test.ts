@@ -39,3 +39,10 @@ for (const [choice, expected] of [
     report.finish();
     assert.equal(lines.at(-1), `to go back: fairway move ${expected}\n`);
   });
+
+test('a line break in the reason of a pod does not begin a line', () => {
+  let text = '';
+  const report = new Report({ ...io, stdout: { write: (part: string) => void (text += part) } } as Io, 'shop', {});
+  report.prepared('web', { kind: 'refused', refusal: { because: 'denied\n::error::x' } });
+  assert.equal(text, 'web: cannot move: denied\\u000a::error::x\n');
+});

@@ -141,13 +141,13 @@ export class Report {
 
   /** Most warnings are the same for all pods. */
   #warn(text: string): void {
-    if (!this.#warnings.has(text)) this.#line(text);
+    if (!this.#warnings.has(text)) for (const line of text.split('\n')) this.#line(line);
     this.#warnings.add(text);
   }
 
   #line(text: string): void {
     showProgress(this.#io, '');
-    for (const line of text.split('\n')) writeLine(this.#io.stdout, line);
+    writeLine(this.#io.stdout, text);
     this.#progress();
   }
 
