@@ -182,3 +182,7 @@ export async function readNamespaceLabels(cluster: ApiServer, namespace: string)
   const { status, body } = await cluster.send({ method: 'GET', path: `/api/v1/namespaces/${namespace}` });
   return status === 200 ? ((body as Partial<Pod>).metadata?.labels ?? {}) : undefined;
 }
+
+export function isWebhookDown(error: unknown): error is TransientError {
+  return error instanceof TransientError && error.message.includes('failed calling webhook');
+}

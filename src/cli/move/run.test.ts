@@ -169,3 +169,16 @@ test('a dry run and a move name the unready replica that stops a pod, with a hin
     assert.match(stdout, /^web-1: .*web-2 was created with new and is not ready\n {2}hint: /m, stdout + stderr);
   }
 });
+
+test('the error of a webhook names the pod for which it has failed', async (t) => {
+  const pod = injectedPod('old', { metadata: { name: 'web-1' } });
+  const { cwd } = await serveCluster(t, ({ url = '', method }, response) => {
+    response.statusCode = method === 'POST' ? 500 : 200;
+    response.end(
+      JSON.stringify({ items: url.includes('/pods?') ? [pod] : [], message: 'failed calling webhook "i": EOF' }),
+    );
+  });
+  const { code, stderr } = await capture('move --kubeconfig kubeconfig -n a --to new --dry-run'.split(' '), { cwd });
+  assert.match(stderr, /^error: web-1: failed calling webhook/m);
+  assert.equal(code, 69);
+});

@@ -29,6 +29,7 @@ import { writeLine, writeProblems } from '../shared/print.ts';
 import { withRetries } from '../shared/send-request.ts';
 import { chooseNamespaces } from './choose-namespaces.ts';
 import { allowConfigLoss, refuseConfigLoss } from './config-loss.ts';
+import { failFor } from './fail-for.ts';
 import type { MoveFlags } from './flags.ts';
 import { readHoldObstacle, readWanted } from './holds.ts';
 import { type Interruptions, interruptions } from './interruptions.ts';
@@ -125,7 +126,7 @@ async function moveNamespace(call: Call, io: Io): Promise<number> {
   const metrics = await readMetrics(cluster, namespace);
   const stuck = await readStuckPods(cluster, namespace, io.nowMs());
   const wanted = { namespace, revision, hold, isBack, selecting, metrics, stuck, isRetired: read?.rules.isRetired };
-  const all = await mapConcurrently(pods, (pod) => prepare(pod, wanted, call, io));
+  const all = await mapConcurrently(pods, (pod) => prepare(pod, wanted, call, io).catch(failFor(pod)));
   const candidates = flags.dryRun === true ? await withReplicaRefusals(cluster, namespace, all) : all;
   const moving = candidates.flatMap(({ pod, prepared }) => (prepared.kind === 'moves' ? pod.metadata.name : []));
   writeProblems(await readAutoscalerWarnings(cluster, namespace, moving).catch(skipIfTransient), io);

@@ -9,10 +9,11 @@ import {
   type Refusal,
   recordOf,
 } from '../../../core/sidecar/handover/index.ts';
-import { type Problem, TransientError, UsageError } from '../../../core/std/errors.ts';
+import { type Problem, UsageError } from '../../../core/std/errors.ts';
 import { withoutForeign } from '../../../core/workload/index.ts';
 import { lostObjects } from '../lost-objects.ts';
 import type { PodMove } from '../move-context.ts';
+import { isWebhookDown } from '../new-pod.ts';
 import type { Access } from '../pod-client.ts';
 import { preparePod, type Wanted } from '../prepare.ts';
 import { withWayOut } from '../refusals.ts';
@@ -83,10 +84,6 @@ async function tryWays(context: WayContext, pod: Pod, request: Request): Promise
     because: `${first.because}; ${next.way}: ${next.because}`,
     cause: first.cause ?? next.cause,
   };
-}
-
-function isWebhookDown(error: unknown): error is TransientError {
-  return error instanceof TransientError && error.message.includes('failed calling webhook');
 }
 
 async function tryInPlace(context: WayContext, pod: Pod, request: Request): Promise<Choice> {
