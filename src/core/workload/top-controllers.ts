@@ -1,6 +1,5 @@
 // The workload that a running pod belongs to.
 import { cutText } from '../std/cut-text.ts';
-import { detachText } from '../std/detach.ts';
 import { parseObject, textAt } from '../std/json.ts';
 import { qualifiedKind } from './kinds.ts';
 import type { Labels } from './labels.ts';
@@ -61,7 +60,7 @@ const maxNameLength = 253;
 
 /** The API server limits the names of objects, but not those in owner references and annotations. */
 export function limitName(name = ''): string {
-  return name.length > maxNameLength ? detachText(cutText(name, maxNameLength)) : name;
+  return cutText(name, maxNameLength);
 }
 
 function named(controller: Controller | undefined): Controller | undefined {

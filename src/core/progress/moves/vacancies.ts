@@ -1,6 +1,6 @@
 // Pods of StatefulSets and DaemonSets that are deleted and have no successor yet. These controllers create the successor only when the old pod is gone.
 // Until then, a failed move must stay in the Mesh, so that Krispr gives the successor the old revision.
-import { injectionStatusKey, ownerOf, proxyRevision, revisionBeforeMove } from '../../workload/index.ts';
+import { injectionStatusKey, limitName, ownerOf, proxyRevision, revisionBeforeMove } from '../../workload/index.ts';
 import { type IndexedObject, type Replicas, replicasLike } from './pod-index.ts';
 
 /** From the end of a pod's containers. After that time, the workload was probably scaled down or deleted. */
@@ -60,7 +60,7 @@ export class Vacancies {
 function placeOf(metadata: IndexedObject['metadata']): string | undefined {
   const { kind, name } = ownerOf({ metadata }) ?? {};
   if (kind === 'StatefulSet') return `${metadata.namespace}/${metadata.name}`;
-  return kind === 'DaemonSet' ? `${metadata.namespace}/${name}/${oldRevision(metadata)}` : undefined;
+  return kind === 'DaemonSet' ? `${metadata.namespace}/${name}/${limitName(oldRevision(metadata))}` : undefined;
 }
 
 function oldRevision(metadata: IndexedObject['metadata']): string | undefined {
