@@ -183,6 +183,6 @@ export async function readNamespaceLabels(cluster: ApiServer, namespace: string)
   return status === 200 ? ((body as Partial<Pod>).metadata?.labels ?? {}) : undefined;
 }
 
-export function isWebhookDown(error: unknown): error is TransientError {
+export function isWebhookFailure(error: unknown): error is TransientError {
   return error instanceof TransientError && error.message.includes('failed calling webhook');
 }

@@ -1,12 +1,14 @@
 // The types of objects that istiod ignores if their own label names another revision.
 import type { ObjectType } from '../../core/workload/index.ts';
 
+export const workloadGroups: ObjectType = ['networking.istio.io/v1beta1', 'WorkloadGroup', 'workloadgroups'];
+
 /** Only objects with this label are read. */
 export const boundKinds: readonly ObjectType[] = [
   ['gateway.networking.k8s.io/v1', 'HTTPRoute', 'httproutes'],
   ['gateway.networking.k8s.io/v1', 'GRPCRoute', 'grpcroutes'],
   ['networking.istio.io/v1beta1', 'WorkloadEntry', 'workloadentries'],
-  ['networking.istio.io/v1beta1', 'WorkloadGroup', 'workloadgroups'],
+  workloadGroups,
   ['gateway.networking.k8s.io/v1beta1', 'ReferenceGrant', 'referencegrants'],
   ['gateway.networking.k8s.io/v1', 'BackendTLSPolicy', 'backendtlspolicies'],
   ['gateway.networking.k8s.io/v1alpha3', 'BackendTLSPolicy', 'backendtlspolicies'],

@@ -7,6 +7,7 @@ import { holdsPath } from '../../core/rollout/hold/index.ts';
 import { asObject, type JsonObject, objectAt } from '../../core/std/json.ts';
 import { type Labels, listPath, ownerOf } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
+import { workloadGroups } from './bound-kinds.ts';
 import { leanConditions, leanLabels, leanMetadata, smallFields } from './lean-metadata.ts';
 import { list, listIfServed, metadataOnly, type Named } from './list-objects.ts';
 
@@ -45,7 +46,7 @@ function leanEntry(entry: JsonObject): JsonObject {
 
 /** The labels that each WorkloadGroup of a namespace gives its entries, by its name. */
 export async function groupLabelsOf(cluster: ApiServer, namespace: string): Promise<ReadonlyMap<string, Labels>> {
-  const path = listPath(['networking.istio.io/v1beta1', 'WorkloadGroup', 'workloadgroups'], namespace);
+  const path = listPath(workloadGroups, namespace);
   const groups = await listIfServed(cluster, path, undefined, (group) => {
     const labelsIn = (key: string) => leanLabels(objectAt(objectAt(asObject(group), 'spec'), key)['labels']);
     return [(group as Named).metadata.name, { ...labelsIn('template'), ...labelsIn('metadata') }] as const;

@@ -23,16 +23,17 @@ export function replacementTest(all: readonly Selecting[], versions: ProxyVersio
     const after = countAlike(selecting, pods, stemsOf(purpose, pods));
     // Without the old version, it is not known which other patches have applied.
     const isUnknown = selecting.versions !== undefined && versions.versionOf(revision) === undefined;
-    return after.ofStem >= (isUnknown ? 1 : Math.max(1, before.ofStem)) || (before.all > 0 && after.all >= before.all);
+    const hasAsMany = before.alike > 0 && after.alike >= before.alike && after.all >= before.all;
+    return after.ofStem >= (isUnknown ? 1 : Math.max(1, before.ofStem)) || hasAsMany;
   };
 }
 
-/** An object that selects the pods only by an assumption counts only if the original needs the same one. It may be for another workload or cluster. */
-function countAlike(selecting: Selecting, pods: ChangedPods, stems: ReadonlyMap<string, Stems>) {
-  const counts = { all: 0, ofStem: 0 };
+/** A copy with conditions for unknown labels is alike only if the original has the same conditions. It may be for another workload or cluster. */
+function countAlike(selecting: Selecting, pods: ChangedPods, { all, byAssumption }: Applying) {
+  const counts = { all, alike: 0, ofStem: 0 };
   for (const assumption of new Set(['', assumptionOf(selecting, pods)])) {
-    counts.all += stems.get(assumption)?.count ?? 0;
-    counts.ofStem += stems.get(assumption)?.byStem.get(stemOf(selecting))?.length ?? 0;
+    counts.alike += byAssumption.get(assumption)?.count ?? 0;
+    counts.ofStem += byAssumption.get(assumption)?.byStem.get(stemOf(selecting))?.length ?? 0;
   }
   return counts;
 }
@@ -64,22 +65,27 @@ interface Stems {
   readonly count: number;
 }
 
-/** The selectors with this purpose that select the pods after the change, or with `oldRevision` before it. By their assumption. */
-type StemsOf = (purpose: string, pods: ChangedPods, oldRevision?: string) => ReadonlyMap<string, Stems>;
+interface Applying {
+  readonly all: number;
+  readonly byAssumption: ReadonlyMap<string, Stems>;
+}
+
+/** The selectors with this purpose that select the pods after the change, or with `oldRevision` before it. */
+type StemsOf = (purpose: string, pods: ChangedPods, oldRevision?: string) => Applying;
 
 /** Keeps its results, because one EnvoyFilter can have thousands of patches with the same purpose. */
 function stemFinder(all: readonly Selecting[], applies: Applies): StemsOf {
-  const known = new Map<ChangedPods, Map<string, ReturnType<StemsOf>>>();
+  const known = new Map<ChangedPods, Map<string, Applying>>();
   let byPurpose: ReadonlyMap<string | undefined, readonly Selecting[]> | undefined;
   const find: StemsOf = (purpose, pods, oldRevision) => {
     byPurpose ??= Map.groupBy(all, purposeOf);
     const labels = oldRevision === undefined ? pods.after : { ...pods.before, [revisionKey]: oldRevision };
     const assumed = oldRevision === undefined ? pods : { ...pods, before: labels };
     const found = byPurpose.get(purpose)?.filter((each) => applies(each, assumed, labels)) ?? [];
-    const groups = Map.groupBy(found, (each) => assumptionOf(each, pods));
-    return new Map(
-      Array.from(groups, ([key, some]) => [key, { byStem: Map.groupBy(some, stemOf), count: some.length }]),
-    );
+    const byAssumption = new Map<string, Stems>();
+    for (const [key, some] of Map.groupBy(found, (each) => assumptionOf(each, pods)))
+      byAssumption.set(key, { byStem: Map.groupBy(some, stemOf), count: some.length });
+    return { all: found.length, byAssumption };
   };
   return (purpose, pods, oldRevision) => {
     const key = JSON.stringify([purpose, oldRevision]);

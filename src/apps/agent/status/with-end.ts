@@ -1,12 +1,7 @@
 // Reports the end of a streamed body. The `finally` of a generator would not run if the body is never read.
-import type { ServerResponse } from '../../../ports/host.ts';
 
 /** Calls back when the body was read or given up. */
-export function withEnd(body: ServerResponse['body'], ended: () => unknown): ServerResponse['body'] {
-  if (typeof body === 'string' || body instanceof Uint8Array) {
-    ended();
-    return body;
-  }
+export function withEnd(body: AsyncIterable<Uint8Array>, ended: () => unknown): AsyncIterable<Uint8Array> {
   const iterator = body[Symbol.asyncIterator]();
   const next = async (): Promise<IteratorResult<Uint8Array>> => {
     const result = await iterator.next();

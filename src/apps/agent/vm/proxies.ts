@@ -110,7 +110,7 @@ export class Proxies {
 
   async #check(proxy: Watched): Promise<void> {
     const [{ revision, isDraining = false }, hasEnded] = [proxy, !isRunning(this.#host, proxy)];
-    const serving = () => this.#open().filter(({ isReported }) => isDraining || isReported);
+    const serving = () => (isDraining ? this.#open() : this.#open().filter((each) => each.isReported));
     if (isDraining && hasEnded) registerServing(this.#host, serving);
     else if (isDraining || !proxy.isReported) keepEntry(this.#host, proxy, serving);
     if (hasEnded) {

@@ -25,7 +25,7 @@ export function registerServing(host: Host, serving: () => readonly Running[]): 
 
 /** Newer versions of Istio write a semicolon after the name of a cluster. */
 const streamsPath = `/stats?usedonly&filter=${encodeURIComponent('cluster.xds-grpc;?.upstream_rq_total')}`;
-/** istiod deletes a WorkloadEntry 10 s after the end of its stream. */
+/** istiod deletes a WorkloadEntry 10 s after the end of its stream. Not shorter, because a proxy whose istiod is down keeps opening streams. */
 const streamsEveryMs = 5000;
 
 const seen = new WeakMap<Running, { atMs: number; streams: number }>();
@@ -37,7 +37,9 @@ const seen = new WeakMap<Running, { atMs: number; streams: number }>();
  */
 export function keepEntry(host: Host, other: Running, serving: () => readonly Running[]): void {
   const nowMs = host.clock.nowMs();
-  const last = seen.getOrInsert(other, { atMs: nowMs, streams: other.isDraining === true ? -1 : 1 });
+  // With -1, even an answer without the statistic causes one registration.
+  const ignoredStreams = other.isDraining === true ? -1 : 1;
+  const last = seen.getOrInsert(other, { atMs: nowMs, streams: ignoredStreams });
   if (nowMs - last.atMs < streamsEveryMs) return;
   last.atMs = nowMs;
   const compare = (statistic: string): void => {

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectingOf } from '../../../core/admission/injectors/index.ts';
 import { defaultMover } from '../../../core/rollout/fleet/index.ts';
-import { decideUpdates, tagKeys } from '../../../core/vm/updates/index.ts';
+import { decideUpdates, tagKeys, type WorkloadEntry } from '../../../core/vm/updates/index.ts';
+import type { Selecting } from '../../../core/workload/index.ts';
 import { readConfigurations, withLost } from './lost-configuration.ts';
 
 const tags = { [tagKeys.group]: 'shop/vm', [tagKeys.cluster]: 'eu', [tagKeys.revision]: '1-2' };
@@ -61,16 +62,8 @@ for (const [what, matchLabels, labels, waits] of [
   ['may select it, as it has no group', { app: 'web' }, undefined, true],
 ] as const)
   test(`a machine without an entry ${waits ? 'waits' : 'does not wait'} for a policy that ${what}`, async () => {
-    const metadata = { namespace: 'shop', name: 'deny', labels: { 'istio.io/rev': '1-2' } };
-    const spec = { selector: { matchLabels } };
-    const policy = { apiVersion: 'security.istio.io/v1', kind: 'AuthorizationPolicy', metadata, spec };
-    const rules = { targetOf: () => '1-3', slotOf: () => 0, mover: defaultMover };
-    const read = await readConfigurations([machine], rules, {
-      ...nothing,
-      readConfiguration: async () => selectingOf(policy),
-      readGroups: async () => new Map(labels && [['vm', labels]]),
-    });
-    assert.equal(withLost([machine], [], rules, read)[0]?.lost?.length, Number(waits));
+    const lost = await lostPaths([], policyOf('deny', '1-2', matchLabels), new Map(labels && [['vm', labels]]));
+    assert.equal(lost.length, Number(waits));
   });
 
 const canonical = (name: string) => ({ 'service.istio.io/canonical-name': name });
@@ -84,16 +77,38 @@ for (const [what, entries, lost, copy, waits] of [
   ['the copy selects it by a known label', [entry], canonical('vm'), { app: 'vm' }, false],
 ] as const)
   test(`a machine ${waits ? 'waits' : 'does not wait'} if ${what}`, async () => {
-    const policy = (name: string, revision: string, matchLabels: object) => {
-      const metadata = { namespace: 'shop', name, labels: { 'istio.io/rev': revision } };
-      const object = { apiVersion: 'security.istio.io/v1', kind: 'AuthorizationPolicy', metadata };
-      return selectingOf(Object.assign(object, { spec: { selector: { matchLabels } } }));
-    };
-    const rules = { targetOf: () => '1-3', slotOf: () => 0, mover: defaultMover };
-    const readConfiguration = async () => [...policy('deny', '1-2', lost), ...policy('other', '1-3', copy)];
-    const read = await readConfigurations([machine], rules, { ...nothing, readConfiguration });
-    assert.equal(withLost([machine], entries, rules, read)[0]?.lost?.length, Number(waits));
+    const objects = [...policyOf('deny', '1-2', lost), ...policyOf('other', '1-3', copy)];
+    assert.equal((await lostPaths(entries, objects)).length, Number(waits));
   });
+
+test('one new policy does not replace two old ones', async () => {
+  const objects = [
+    policyOf('deny-a', '1-2', { app: 'vm' }),
+    policyOf('deny-b', '1-2', canonical('vm')),
+    policyOf('deny-b-2', '1-3', { app: 'vm' }),
+  ];
+  assert.deepEqual(await lostPaths([entry], objects.flat()), ['shop/AuthorizationPolicy/deny-a']);
+});
+
+test('the losses of all entries of a machine are reported', async () => {
+  const objects = [...policyOf('a', '1-2', { app: 'exporter' }), ...policyOf('b', '1-2', { app: 'vm' })];
+  assert.equal((await lostPaths([exporter, entry], objects)).length, 2);
+});
+
+function policyOf(name: string, revision: string, matchLabels: object): readonly Selecting[] {
+  const metadata = { namespace: 'shop', name, labels: { 'istio.io/rev': revision } };
+  const spec = { selector: { matchLabels } };
+  const policy = { apiVersion: 'security.istio.io/v1', kind: 'AuthorizationPolicy', metadata, spec };
+  return selectingOf(policy);
+}
+
+/** What the machine loses in an upgrade from 1-2 to 1-3. */
+async function lostPaths(entries: readonly WorkloadEntry[], objects: readonly Selecting[], groups = new Map()) {
+  const rules = { targetOf: () => '1-3', slotOf: () => 0, mover: defaultMover };
+  const sources = { ...nothing, readConfiguration: async () => objects, readGroups: async () => groups };
+  const [found] = withLost([machine], entries, rules, await readConfigurations([machine], rules, sources));
+  return found?.lost?.map(({ path }) => path) ?? [];
+}
 
 for (const [name, paths] of [
   ['vm', ['shop/WorkloadGroup/vm']],

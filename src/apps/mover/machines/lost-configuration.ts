@@ -97,7 +97,7 @@ export function withLost(
     if ('message' in configuration) return { ...machine, lost: [configuration] };
     const own = entriesOf(machine)?.slice(0, mostEntries) ?? [undefined];
     const losses = own.map((entry) => lossesOf(configuration, route, labelsOf(machine, entry, configuration)));
-    return { ...machine, lost: losses.find(({ length }) => length > 0) ?? [] };
+    return { ...machine, lost: losses.reduce((all, more) => all.concat(more)) };
   });
 }
 

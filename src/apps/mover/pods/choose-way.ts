@@ -13,7 +13,7 @@ import { type Problem, UsageError } from '../../../core/std/errors.ts';
 import { withoutForeign } from '../../../core/workload/index.ts';
 import { lostObjects } from '../lost-objects.ts';
 import type { PodMove } from '../move-context.ts';
-import { isWebhookDown } from '../new-pod.ts';
+import { isWebhookFailure } from '../new-pod.ts';
 import type { Access } from '../pod-client.ts';
 import { preparePod, type Wanted } from '../prepare.ts';
 import { withWayOut } from '../refusals.ts';
@@ -66,7 +66,7 @@ async function tryWays(context: WayContext, pod: Pod, request: Request): Promise
   const [way = 'in-place', ...others] = request.ways;
   const first = await (way === 'in-place' ? tryInPlace : tryReplace)(context, pod, request).catch((error: unknown) => {
     // The way back in place needs no injector.
-    if (request.isUrgent !== true || !others.includes('in-place') || !isWebhookDown(error)) throw error;
+    if (request.isUrgent !== true || !others.includes('in-place') || !isWebhookFailure(error)) throw error;
     return refused(way, { because: error.message, hint: 'repair that webhook' });
   });
   const isImpossible = first.kind === 'refused' || (way === 'replace' && first.kind === 'later');

@@ -73,10 +73,9 @@ export function isRecentlyAnnounced(pod: Pod, nowMs: number): boolean {
 function isRestarting(pod: Pod, nowMs: number): boolean {
   const { announcedMs, restartedMs } = recordOf(pod) ?? {};
   const isRecent = (ms: number | undefined, limitMs = restartMs) => ms !== undefined && Math.abs(nowMs - ms) < limitMs;
-  if (isRecent(announcedMs)) return true;
-  if (!isPodReady(pod)) return isRecent(restartedMs);
+  if (isRecent(announcedMs) || (!isPodReady(pod) && isRecent(restartedMs))) return true;
   // After a long hook, the new container looks ready before its first probe. Its call ends the announcement when it has settled.
   const startedMs = parseTimestamp(proxyStatusOf(pod)?.state?.running?.startedAt);
-  const isUnsettled = isRestartPending(pod) || (announcedMs !== undefined && isRecent(startedMs));
+  const isUnsettled = (isPodReady(pod) && isRestartPending(pod)) || (announcedMs !== undefined && isRecent(startedMs));
   return isUnsettled && isRecent(restartedMs, 1000 * (pod.spec.terminationGracePeriodSeconds ?? 30) + restartMs);
 }

@@ -71,6 +71,7 @@ test('a ServiceEntry for the pods of one node keeps only their bridges', () => {
 
 for (const [what, announcedMs, startedSeconds, nowSeconds, expected] of [
   ['has just started after a long hook', 0, 90, 91, 'later'],
+  ['is not ready yet after a long hook', 0, 90, 92, 'later'],
   ['has settled after a long hook', undefined, 90, 93, 'now'],
   ['has run for a minute since its call was killed', 0, 90, 151, 'now'],
   ['crashes long after its call was killed', 0, 900, 901, 'now'],
@@ -82,8 +83,16 @@ for (const [what, announcedMs, startedSeconds, nowSeconds, expected] of [
     const replica: Pod = {
       metadata: { name: 'other', labels, annotations: { 'fairway.dev/moved-proxy': record } },
       spec: { containers: [], terminationGracePeriodSeconds: 120 },
-      status: { ...status, containerStatuses: [{ name: 'istio-proxy', state: { running } }] },
+      status: {
+        ...(what.includes('not ready') ? {} : status),
+        containerStatuses: [{ name: 'istio-proxy', state: { running } }],
+      },
     };
-    const namespace = { ...state, pods: [replica], services: servicesFor(1), nowMs: 1000 * nowSeconds };
+    const namespace = {
+      ...state,
+      pods: [replica, { ...pod, metadata: { name: 'third', labels } }],
+      services: servicesFor(1),
+      nowMs: 1000 * nowSeconds,
+    };
     assert.equal(restartPermission(pod, namespace).kind, expected);
   });
