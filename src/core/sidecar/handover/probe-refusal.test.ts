@@ -10,6 +10,9 @@ for (const [kind, command, moves] of [
   ['readinessProbe', 'curl -sf http://127.0.0.1:15000/ready', false],
   ['livenessProbe', 'pilot-agent request GET ready', false],
   ['livenessProbe', 'sh -c curl localhost:15000/server_info | grep LIVE', false],
+  ['readinessProbe', 'curl localhost:15000/stats?filter=server.live', false],
+  ['livenessProbe', 'pilot-agent request --debug-port 15000 GET ready', false],
+  ['readinessProbe', 'check --timeout-ms 15000', true],
   ['readinessProbe', 'curl -sf localhost:15020/healthz/ready', true],
   ['startupProbe', 'curl -sf localhost:15000/ready', true],
 ] as const)

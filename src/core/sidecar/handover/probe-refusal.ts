@@ -4,7 +4,8 @@ import type { Refusal } from './memory.ts';
 import { hasRunningBridge, type Pod } from './pod.ts';
 import { isDrained } from './record.ts';
 
-const asksForState = /(?::15000\/|\brequest GET \/?)(?:ready|server_info)\b/;
+/** `/ready`, `/server_info` and `/stats` all show the state. */
+const asksForState = /:15000\b|\bpilot-agent request\b/;
 
 /** A move that has begun is finished, because only a restart makes the probe pass again. */
 export function probeRefusal(pod: Pod): Refusal | undefined {
