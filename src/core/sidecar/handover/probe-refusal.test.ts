@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pod } from './pod.ts';
 import { bridgeRefusal } from './refusal.ts';
+import { lastingObstacle } from './restart-obstacle.ts';
 import { injectedPod } from './testing/pod.ts';
 
 const to = { revision: 'new', image: 'proxyv2:new', address: 'istiod-new:15012' };
@@ -13,7 +14,7 @@ for (const [kind, command, moves] of [
   ['readinessProbe', 'curl localhost:15000/stats?filter=server.live', false],
   ['livenessProbe', 'pilot-agent request --debug-port 15000 GET ready', false],
   ['readinessProbe', 'check --timeout-ms 15000', true],
-  ['readinessProbe', 'curl -sf localhost:15020/healthz/ready', true],
+  ['readinessProbe', 'curl -sf localhost:15021/healthz/ready', true],
   ['startupProbe', 'curl -sf localhost:15000/ready', true],
 ] as const)
   test(`a pod whose ${kind} runs ${command} ${moves ? 'moves' : 'does not move'} in place`, () => {
@@ -21,4 +22,18 @@ for (const [kind, command, moves] of [
     const probed = { name: 'probed', [kind]: { exec: { command: command.split(' ') } } };
     const pod: Pod = { ...injected, spec: { ...injected.spec, containers: [...injected.spec.containers, probed] } };
     assert.equal(bridgeRefusal(pod, to) === undefined, moves);
+  });
+
+for (const [port, stays] of [
+  [15_020, true],
+  [15_021, false],
+] as const)
+  test(`a strict liveness probe whose command asks port ${port} ${stays ? 'keeps' : 'does not keep'} the bridge`, () => {
+    const injected = injectedPod('old');
+    const livenessProbe = { exec: { command: ['curl', `localhost:${port}/healthz/ready`] }, failureThreshold: 1 };
+    const containers = [...injected.spec.containers, { name: 'probed', livenessProbe }];
+    assert.equal(
+      lastingObstacle({ ...injected, spec: { ...injected.spec, containers } }, to.image) !== undefined,
+      stays,
+    );
   });

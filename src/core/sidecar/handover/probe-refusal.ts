@@ -16,6 +16,6 @@ export function probeRefusal(pod: Pod): Refusal | undefined {
   if (found === undefined) return undefined;
   return {
     because: `a probe of ${found.name} asks the admin port of Envoy, and can fail while the old proxy drains`,
-    hint: 'let the probe ask localhost:15020/healthz/ready, or restart the pod instead',
+    hint: 'let the probe ask localhost:15021/healthz/ready, or restart the pod instead',
   };
 }

@@ -63,11 +63,12 @@ const restartSeconds = 5;
 /** The kubelet pulls one image at a time by default, and a large one takes minutes. */
 const pullSeconds = 300;
 
-/** The first of the failed probes can come at once. An `exec` probe runs in the container, and does not pass through the proxy. */
+/** The first of the failed probes can come at once. An `exec` probe passes through the proxy only if it asks the agent's port. */
 function strictProbe({ spec }: Pod, seconds: number): string | undefined {
   const strict = [...spec.containers, ...(spec.initContainers ?? [])].find(({ name, livenessProbe }) => {
     const { exec, failureThreshold = 3, periodSeconds = 10 } = livenessProbe ?? {};
-    const isProxied = livenessProbe !== undefined && exec === undefined && name !== proxyName;
+    const asksAgent = exec === undefined || exec.command?.some((word) => word.includes(':15020')) === true;
+    const isProxied = livenessProbe !== undefined && asksAgent && name !== proxyName;
     return isProxied && (failureThreshold - 1) * periodSeconds < seconds;
   });
   return (
