@@ -220,6 +220,8 @@ place=("--rollouts=$ROLLOUTS")
 folder=$(dirname -- "$ROLLOUTS")
 check_links "$ROLLOUTS" "$folder/fairway.yml" "${ROLLOUTS%.y*ml}.lock" ${manifests[@]+"${manifests[@]}"}
 [ -z "${CONFIG:-}" ] || check_links "$CONFIG"
+# Fairway also reads these files in the folders above the manifests.
+while IFS= read -r -d '' ignore; do check_links "$ignore"; done < <(find . -name .fairwayignore -type l -print0 2>/dev/null)
 # fairway.yml names the files of clusters, which can be anywhere below its folder. In YAML, only a backslash can hide the word.
 if [ -n "${CLUSTER:-}" ] || grep -qs 'clusters\|\\' "$folder/fairway.yml"; then check_links "$folder"; fi
 

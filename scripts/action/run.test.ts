@@ -248,6 +248,12 @@ test('action: a link to a secret of the runner is not read, one within the repos
   );
 });
 
+test('action: a .fairwayignore above the manifests must not link out of the repository', () => {
+  const [files, links] = [{ 'deploy/a.yaml': '' }, { '.fairwayignore': '/etc/hostname' }];
+  const { stdout } = run('production: {1-25-2: 100}\n', { files, links, env: { MODE: 'mutate', MANIFESTS: 'deploy' } });
+  assert.match(stdout, /::error .*fairwayignore is a link to a file outside of the repository/);
+});
+
 test('action: links behind a link to a folder are checked, and a cycle of links ends', () => {
   const rules = 'production: {1-25-2: 100}\n';
   const files = {

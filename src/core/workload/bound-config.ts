@@ -42,12 +42,19 @@ function labelSelector(object: JsonObject): readonly PodSelector[] {
   const { selector, workloadSelector: ofWorkloads } = asObject(object['spec']);
   const hasPods = isLocal || kind === 'Gateway';
   const { matchLabels, matchExpressions = [] } = workloadSelector(hasPods ? (selector ?? labelsOf(ofWorkloads)) : {});
-  const gateways = ofGateways.test(kind) ? [{ key: gatewayNameKey, operator: 'Exists' }] : [];
   const own = {
     matchLabels: { ...matchLabels, [revisionKey]: revision },
-    matchExpressions: [...matchExpressions, ...gateways],
+    matchExpressions: [...matchExpressions, ...gatewayConditions(kind, object)],
   };
   return [{ path: boundPath, selector: own, crossesNamespaces: !isLocal, ...effectOf(kind, object) }];
+}
+
+/** Istio's policies and filters with `targetRefs` apply only to the Gateway API's gateways and to waypoints. */
+function gatewayConditions(kind: string, object: JsonObject) {
+  const { targetRef, targetRefs } = asObject(object['spec']);
+  const hasTargets =
+    (targetRef ?? asList(targetRefs)[0]) !== undefined && groups.test(textAt(object, 'apiVersion') ?? '');
+  return hasTargets || ofGateways.test(kind) ? [{ key: gatewayNameKey, operator: 'Exists' }] : [];
 }
 
 function effectOf(kind: string, { spec }: JsonObject): Pick<PodSelector, 'effect'> {
@@ -64,7 +71,10 @@ function disablesMtls({ spec }: JsonObject): boolean {
 function versionSelectors(object: JsonObject): readonly PodSelector[] {
   if (!isEnvoyFilter(textAt(object, 'apiVersion'), textAt(object, 'kind'))) return [];
   const { configPatches, workloadSelector: ofWorkloads } = asObject(object['spec']);
-  const selector = workloadSelector(labelsOf(ofWorkloads));
+  const selector = {
+    ...workloadSelector(labelsOf(ofWorkloads)),
+    matchExpressions: gatewayConditions('EnvoyFilter', object),
+  };
   return asList(configPatches).flatMap((item, index) => {
     const patch = asObject(item);
     const { key, pattern } = versionPattern(asObject(asObject(patch['match'])['proxy']));

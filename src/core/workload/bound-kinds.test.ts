@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { JsonObject } from '../std/json.ts';
 import { boundSelectors } from './bound-config.ts';
-import { gatewayNameKey, revisionKey, selects } from './index.ts';
+import { gatewayNameKey, type Labels, revisionKey, selects } from './index.ts';
 
 const labels = { [revisionKey]: 'a' };
 
@@ -23,4 +24,21 @@ for (const [group, kind, expected] of [
       selected.map(([name]) => name),
       expected,
     );
+  });
+
+const target = { kind: 'Gateway', name: 'web' };
+const configPatches = [{ match: { proxy: { proxyVersion: '^1' } } }];
+
+for (const [group, kind, spec, expected] of [
+  ['security.istio.io', 'AuthorizationPolicy', { targetRefs: [target] }, [false, true]],
+  ['security.istio.io', 'AuthorizationPolicy', { targetRef: target }, [false, true]],
+  ['security.istio.io', 'AuthorizationPolicy', { targetRefs: [] }, [true, true]],
+  ['networking.istio.io', 'EnvoyFilter', { targetRefs: [target], configPatches }, [false, true]],
+  ['gateway.networking.k8s.io', 'BackendTLSPolicy', { targetRefs: [target] }, [true, true]],
+] as const)
+  test(`a ${kind} with ${JSON.stringify(spec)} ${expected[0] ? 'selects' : 'does not select'} sidecars`, () => {
+    const object = { apiVersion: `${group}/v1`, kind, metadata: { labels }, spec };
+    const found = boundSelectors(object as unknown as JsonObject);
+    const isSelected = (own: Labels) => found.some((each) => selects(each.selector, own));
+    assert.deepEqual([labels, { ...labels, [gatewayNameKey]: 'web' }].map(isSelected), expected);
   });
