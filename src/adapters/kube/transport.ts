@@ -23,6 +23,7 @@ import { ReadBudget } from './read-budget.ts';
 import { readLines } from './read-lines.ts';
 import { readText } from './read-text.ts';
 import { responseTo } from './response-to.ts';
+import { type Meter, watchBudget } from './watch-budget.ts';
 
 /** `options` has the credentials. It is called for each request, because tokens expire. */
 export interface Server {
@@ -59,7 +60,7 @@ const agentOptions = { ...slowLinks, keepAlive: true, keepAliveMsecs: 15_000 };
 export function transport(server: Server): Transport {
   const plain = server.url.protocol === 'http:';
   const agent = plain ? new PlainAgent(agentOptions) : new Agent(agentOptions);
-  const budget = new ReadBudget();
+  const [budget, newMeter] = [new ReadBudget(), watchBudget()];
   let isOpen = true;
   const open: Open = (request, options, signal) => {
     const body = request.body === undefined ? undefined : JSON.stringify(request.body);
@@ -72,7 +73,8 @@ export function transport(server: Server): Transport {
     send: (request) => sendOnce(open, request, server, budget),
     stream: (request, listener) => {
       const abort = new AbortController();
-      void readStream(async () => open(request, await server.options(), abort.signal), listener, abort.signal);
+      const start = async () => open(request, await server.options(), abort.signal);
+      void readStream(start, listener, abort.signal, newMeter());
       return { abort: () => abort.abort() };
     },
     close: () => {
@@ -126,6 +128,7 @@ async function readStream(
   open: () => Promise<IncomingMessage>,
   listener: StreamListener,
   signal: AbortSignal,
+  meter: Meter,
 ): Promise<void> {
   const end = (ended: StreamEnd): void => {
     if (!signal.aborted) listener.end(ended);
@@ -134,18 +137,10 @@ async function readStream(
     const response = await open();
     if (response.statusCode !== 200) {
       const message = (await readText(response, maxBodyBytes)).slice(0, 200);
-      const after = retryAfter(response);
-      end({
-        kind: 'failed',
-        status: response.statusCode ?? 0,
-        message,
-        ...(after === undefined ? {} : { retryAfterMs: after }),
-      });
-      return;
+      const retry = withoutUndefined({ retryAfterMs: retryAfter(response) });
+      return end({ kind: 'failed', status: response.statusCode ?? 0, message, ...retry });
     }
-    await readLines(response, (line) => {
-      if (!signal.aborted) listener.value(JSON.parse(line));
-    });
+    await readLines(response, (line) => (signal.aborted ? 0 : meter(() => listener.value(JSON.parse(line)))));
     end({ kind: 'closed' });
   } catch (cause) {
     end({ kind: 'failed', message: failure(cause).problem });
