@@ -201,6 +201,13 @@ test('the snapshot names the hash of the list, because a restored store uses ver
   assert.equal(list.hashes.sha256, sha256Hex(read(`${list.version}.targets.json`)));
 });
 
+test('nothing is published if the recorded version of the list is not a number', async () => {
+  const folder = copy();
+  writeFileSync(join(folder, 'keys/list-version'), '<<<<<<< HEAD\n3\n');
+  const { code, stderr } = await run(`publish ${signing}`, folder);
+  assert.deepEqual([code, stderr.includes('list-version does not contain a number')], [2, true]);
+});
+
 test('an interrupted change of keys is finished by the next publish', async () => {
   const folder = copy();
   const metadata = join(folder, 'store/metadata');

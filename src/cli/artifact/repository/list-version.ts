@@ -10,10 +10,14 @@ import type { Store } from './store.ts';
 
 const fileIn = (keys: string): string => join(keys, 'list-version');
 
-/** 0 if there is none. Read it before the store, because another process can record a newer list at any time. */
+/** 0 if there is none. Read it before the store, because another process can record a newer list at any time. @throws UsageError */
 export function readListVersion(keys: string, io: Io): number {
   const path = resolve(io.cwd, fileIn(keys));
-  return existsSync(path) ? Number(readFileSync(path, 'utf8')) : 0;
+  const text = existsSync(path) ? readFileSync(path, 'utf8').trim() : '0';
+  if (/^\d+$/.test(text)) return Number(text);
+  throw new UsageError(`${fileIn(keys)} does not contain a number`, {
+    hint: 'write the version of the newest list into it; after a merge conflict, that is the higher one',
+  });
 }
 
 /** Also records a newer version. @throws UsageError if the store had a newer list before */
