@@ -1,7 +1,7 @@
 // Limits the processor time of watches. A tenant can make each event of its objects cost 200 ms, and send several in a second.
 // Without pauses, reviews and probes would time out. With them, only the watch of that kind falls behind.
 
-/** All busy watches together pause this many times as long as they work. */
+/** Milliseconds of pause for each millisecond of work. So all busy watches together get a third of the time. */
 const pauseFactor = 2;
 /** A watch may work this long without a pause. */
 const burstMs = 20;
@@ -11,6 +11,7 @@ export type Meter = (work: () => void) => number;
 
 /** The returned function creates the meter of one watch. */
 export function watchBudget(nowMs = () => performance.now()): () => Meter {
+  /** When the pauses of all watches have ended. */
   let freeAtMs = 0;
   return () => {
     let [usedMs, endedMs] = [0, 0];

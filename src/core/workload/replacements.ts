@@ -28,7 +28,10 @@ export function replacementTest(all: readonly Selecting[], versions: ProxyVersio
   };
 }
 
-/** A copy with conditions for unknown labels is alike only if the original has the same conditions. It may be for another workload or cluster. */
+/**
+ * Counts the objects that can be copies of this one. An object with conditions for unknown labels may be for another workload or cluster.
+ * So it counts as `alike` only if this one has the same conditions.
+ */
 function countAlike(selecting: Selecting, pods: ChangedPods, { all, byAssumption }: Applying) {
   const counts = { all, alike: 0, ofStem: 0 };
   for (const assumption of new Set(['', assumptionOf(selecting, pods)])) {

@@ -25,7 +25,10 @@ export function registerServing(host: Host, serving: () => readonly Running[]): 
 
 /** Newer versions of Istio write a semicolon after the name of a cluster. */
 const streamsPath = `/stats?usedonly&filter=${encodeURIComponent('cluster.xds-grpc;?.upstream_rq_total')}`;
-/** istiod deletes a WorkloadEntry 10 s after the end of its stream. Not shorter, because a proxy whose istiod is down keeps opening streams. */
+/**
+ * istiod deletes a WorkloadEntry 10 s after the end of its stream, so the check must come sooner.
+ * More checks would cause more registrations, because a proxy whose istiod is down keeps opening streams.
+ */
 const streamsEveryMs = 5000;
 
 const seen = new WeakMap<Running, { atMs: number; streams: number }>();

@@ -4,14 +4,14 @@ import type { Refusal } from './memory.ts';
 import { hasRunningBridge, type Pod } from './pod.ts';
 import { isDrained } from './record.ts';
 
-/** `/ready`, `/server_info` and `/stats` all show the state. */
-const asksForState = /:15000\b|\bpilot-agent request\b/;
+/** Matches any path, because `/ready`, `/server_info` and `/stats` all show Envoy's state. */
+const asksAdminPort = /:15000\b|\bpilot-agent request\b/;
 
 /** A move that has begun is finished, because only a restart makes the probe pass again. */
 export function probeRefusal(pod: Pod): Refusal | undefined {
   if (isDrained(pod) || hasRunningBridge(pod)) return undefined;
   const found = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].find(({ readinessProbe, livenessProbe }) =>
-    [readinessProbe, livenessProbe].some((probe) => asksForState.test(probe?.exec?.command?.join(' ') ?? '')),
+    [readinessProbe, livenessProbe].some((probe) => asksAdminPort.test(probe?.exec?.command?.join(' ') ?? '')),
   );
   if (found === undefined) return undefined;
   return {

@@ -69,12 +69,12 @@ test('a ServiceEntry for the pods of one node keeps only their bridges', () => {
   assert.deepEqual([isKept('a'), isKept('b')], [true, false]);
 });
 
-for (const [what, announcedMs, startedSeconds, nowSeconds, expected] of [
-  ['has just started after a long hook', 0, 90, 91, 'later'],
-  ['is not ready yet after a long hook', 0, 90, 92, 'later'],
-  ['has settled after a long hook', undefined, 90, 93, 'now'],
-  ['has run for a minute since its call was killed', 0, 90, 151, 'now'],
-  ['crashes long after its call was killed', 0, 900, 901, 'now'],
+for (const [what, announcedMs, startedSeconds, nowSeconds, isReady, expected] of [
+  ['has just started after a long hook', 0, 90, 91, true, 'later'],
+  ['is not ready yet after a long hook', 0, 90, 92, false, 'later'],
+  ['has settled after a long hook', undefined, 90, 93, true, 'now'],
+  ['has run for a minute since its call was killed', 0, 90, 151, true, 'now'],
+  ['crashes long after its call was killed', 0, 900, 901, true, 'now'],
 ] as const)
   test(`a pod may restart beside a replica whose proxy ${what}: ${expected}`, () => {
     const proxy = { revision: 'a', image: 'a' };
@@ -84,7 +84,7 @@ for (const [what, announcedMs, startedSeconds, nowSeconds, expected] of [
       metadata: { name: 'other', labels, annotations: { 'fairway.dev/moved-proxy': record } },
       spec: { containers: [], terminationGracePeriodSeconds: 120 },
       status: {
-        ...(what.includes('not ready') ? {} : status),
+        ...(isReady ? status : {}),
         containerStatuses: [{ name: 'istio-proxy', state: { running } }],
       },
     };
