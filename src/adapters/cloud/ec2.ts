@@ -8,11 +8,16 @@ import {
 } from '@aws-sdk/client-ec2';
 import { type CloudMachine, tagKeys } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
+import { httpsAgent } from '../node/https-agent.ts';
 
-const requestHandler = { connectionTimeout: 5000, requestTimeout: 30_000, throwOnRequestTimeout: true };
+const timeouts = { connectionTimeout: 5000, requestTimeout: 30_000, throwOnRequestTimeout: true };
 
-/** @param listMs limits all pages together, because `requestTimeout` ends with the headers of an answer */
-export function ec2Cloud(region: string, { pageSize = 1000, listMs = 300_000 } = {}): Cloud {
+/**
+ * @param options.env has HTTPS_PROXY and NO_PROXY
+ * @param options.listMs limits all pages together, because `requestTimeout` ends with the headers of an answer
+ */
+export function ec2Cloud(region: string, { env = {}, pageSize = 1000, listMs = 300_000 } = {}): Cloud {
+  const requestHandler = { ...timeouts, httpsAgent: httpsAgent(env, { idleMs: timeouts.requestTimeout }) };
   // In the adaptive mode, the client sends fewer requests after EC2 has throttled one.
   const client = new EC2Client({ region, retryMode: 'adaptive', maxAttempts: 5, requestHandler });
   let readingTags = new Set<string | undefined>();

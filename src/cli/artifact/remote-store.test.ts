@@ -208,7 +208,7 @@ for (const [kind, prefix, status, hint] of [
   });
 
 for (const prefix of ['http://store.invalid/web', 's3://bucket'])
-  test(`the commands reach ${prefix} through the proxy in HTTP_PROXY`, async () => {
+  test(`the commands reach ${prefix} through the proxy in HTTP_PROXY`, async (t) => {
     useStore(prefix);
     // The server is also the proxy.
     server.on('connect', (_, socket) =>
@@ -216,11 +216,15 @@ for (const prefix of ['http://store.invalid/web', 's3://bucket'])
     );
     const env = { ...aws, AWS_ENDPOINT_URL: 'http://store.invalid', HTTP_PROXY: origin };
     // In a process of its own, because the proxy applies to the whole process.
-    const args = [join(import.meta.dirname, '../main.ts'), 'artifact', 'init', '--store', store, '--keys', 'keys'];
-    await promisify(execFile)(process.execPath, args, { cwd, env }).finally(
-      () => void server.removeAllListeners('connect'),
-    );
-    assert.ok(
-      readdirSync(join(top, prefix.split('/').at(-1) ?? '', basename(cwd), 'metadata')).includes('timestamp.json'),
-    );
+    const runAlone = (line: string) => {
+      const args = [join(import.meta.dirname, '../main.ts'), 'artifact', ...line.split(' '), '--store', store];
+      return promisify(execFile)(process.execPath, args, { cwd, env });
+    };
+    t.after(() => server.removeAllListeners('connect'));
+    await runAlone('init --keys keys');
+    // AWS's library sends an upload of 2 MB or more in another way.
+    writeArtifactFiles(join(cwd, 'files'), 3_000_000);
+    const large = await artifact('build --revision 1-25-2 --platform linux-x64 --from files', cwd);
+    await runAlone(`publish ${large.trim()} --keys keys`);
+    assert.equal((await runAlone('verify --root keys/root.json')).stdout, installed);
   });

@@ -6,7 +6,7 @@ import type { Cloud } from '../../ports/cloud.ts';
 import type { Io } from '../shared/io.ts';
 import { requireCluster } from './require-cluster.ts';
 
-type Surroundings = Pick<Io, 'env' | 'cwd'>;
+type Context = Pick<Io, 'env' | 'cwd'>;
 
 const writeTimeoutMs = 60_000;
 
@@ -14,7 +14,7 @@ const writeTimeoutMs = 60_000;
  * Lists no machine whose tag names another cluster. With several places, the IDs of machines begin with their place.
  * @throws UsageError for an invalid place, or without a cluster
  */
-export async function openClouds(places: readonly string[], io: Surroundings, cluster?: string): Promise<Cloud> {
+export async function openClouds(places: readonly string[], io: Context, cluster?: string): Promise<Cloud> {
   requireCluster(cluster);
   const clouds = await Promise.all(
     Array.from(new Set(places), async (place) => ({
@@ -47,9 +47,9 @@ async function setTagsInTime(cloud: Cloud, id: string, tags: Tags, signal: Abort
   });
 }
 
-async function openCloud(place: string, { env, cwd }: Surroundings): Promise<Cloud> {
+async function openCloud(place: string, { env, cwd }: Context): Promise<Cloud> {
   const [, kind, name = ''] = /^(\w+):(.+)$/.exec(place) ?? [];
-  if (kind === 'ec2') return (await import('../../adapters/cloud/ec2.ts')).ec2Cloud(name);
+  if (kind === 'ec2') return (await import('../../adapters/cloud/ec2.ts')).ec2Cloud(name, { env });
   if (kind === 'gce') return (await import('../../adapters/cloud/gce.ts')).gceCloud(name, env);
   if (kind === 'folder') return (await import('../../adapters/cloud/folder.ts')).folderCloud(resolve(cwd, name));
   throw new UsageError(`--machines ${place} names no cloud`, { hint: 'write ec2:REGION, gce:PROJECT or folder:PATH' });

@@ -1,12 +1,11 @@
 // Downloads a small text. Time, size and redirects are limited, because the server is not trusted.
 
 import { type IncomingMessage, request as plainRequest } from 'node:http';
-import { Agent, request as secureRequest } from 'node:https';
-import { addAbortSignal } from 'node:stream';
+import { type Agent, request as secureRequest } from 'node:https';
 import { readText } from '../../adapters/kube/read-text.ts';
 import { failOnUpgrade } from '../../adapters/node/fail-on-upgrade.ts';
+import { httpsAgent } from '../../adapters/node/https-agent.ts';
 import { trustMachineRoots } from '../../adapters/node/machine-roots.ts';
-import { nodeProxyEnv } from '../../adapters/node/proxy-for.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { requireSafe } from './config-place.ts';
 import type { Io } from './io.ts';
@@ -18,7 +17,7 @@ const maxRedirects = 5;
 export async function download(address: URL, { env }: Pick<Io, 'env'>, timeoutMs = 30_000): Promise<string> {
   const signal = AbortSignal.timeout(timeoutMs);
   trustMachineRoots();
-  const agent = agentFor(env, signal);
+  const agent = httpsAgent(env, { signal });
   try {
     let url = address;
     for (let redirects = 0; redirects <= maxRedirects; redirects++) {
@@ -38,17 +37,6 @@ export async function download(address: URL, { env }: Pick<Io, 'env'>, timeoutMs
   } finally {
     agent.destroy();
   }
-}
-
-/** Follows HTTPS_PROXY and NO_PROXY. The signal of a request does not end a tunnel that is still being opened, so the sockets get it too. */
-function agentFor(env: Io['env'], signal: AbortSignal): Agent {
-  const agent = new Agent({ proxyEnv: nodeProxyEnv(env) });
-  const connect = agent.createConnection.bind(agent);
-  agent.createConnection = (options, onSocket) => {
-    const socket = connect(options, onSocket);
-    return socket && addAbortSignal(signal, socket);
-  };
-  return agent;
 }
 
 /** Node sends the name and the password of the address as basic authentication. */

@@ -1,9 +1,12 @@
 // A store in an S3 bucket: s3://BUCKET/FOLDER. Region, credentials and endpoint come from the environment, as for AWS's own command.
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { Agent } from 'node:http';
 import { unescape } from 'node:querystring';
 import { GetObjectCommand, PutObjectCommand, S3Client, type S3ServiceException } from '@aws-sdk/client-s3';
 import { type Part, statusFailure, watchDownload } from '../../../adapters/artifacts/index.ts';
+import { httpsAgent } from '../../../adapters/node/https-agent.ts';
+import { nodeProxyEnv } from '../../../adapters/node/proxy-for.ts';
 import { TransientError, UsageError } from '../../../core/std/errors.ts';
 import type { Io } from '../../shared/io.ts';
 import type { Content, Store } from './store.ts';
@@ -16,18 +19,24 @@ interface Bucket {
   readonly at: (path: string) => { readonly Bucket: string; readonly Key: string };
 }
 
+/** By default, the SDK waits without a limit. So does Node for the tunnel of a proxy. */
+const idleMs = 60_000;
+
 export function s3Store(address: URL, env: Io['env']): Store {
   // Servers that are compatible with S3 have neither a host name per bucket nor all checksums.
   const forcePathStyle = (env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL']) !== undefined;
   // The SDK knows only the first variable.
   const region = env['AWS_REGION'] ?? env['AWS_DEFAULT_REGION'];
-  const agent = { proxyEnv: env, timeout: 60_000 };
   const client = new S3Client({
     ...(region && { region }),
     forcePathStyle,
     requestChecksumCalculation: 'WHEN_REQUIRED',
-    // By default, the SDK waits without a limit. So does Node for the tunnel of a proxy.
-    requestHandler: { socketTimeout: agent.timeout, httpAgent: agent, httpsAgent: agent },
+    // The SDK ignores the options of agents for large uploads, so it gets the agents themselves.
+    requestHandler: {
+      socketTimeout: idleMs,
+      httpAgent: new Agent({ keepAlive: true, proxyEnv: nodeProxyEnv(env) }),
+      httpsAgent: httpsAgent(env, { idleMs }),
+    },
   });
   const name = `s3://${address.host}${address.pathname}`.replace(/\/*$/, '');
   const folder = unescape(address.pathname).replace(/^\/+|\/+$/g, '');

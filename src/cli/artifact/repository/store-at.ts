@@ -19,7 +19,7 @@ export async function storeAt(address: string, { cwd, env }: Pick<Io, 'cwd' | 'e
     http.setGlobalProxyFromEnv(nodeProxyEnv(env));
     return webStore(url);
   }
-  if (url !== null && kind === 's3') return (await import('./s3-store.ts')).s3Store(url, nodeProxyEnv(env));
+  if (url !== null && kind === 's3') return (await import('./s3-store.ts')).s3Store(url, env);
   throw new UsageError(`${withoutCredentials(address)} is not the address of a store`, {
     hint: 'use a folder, https://… or s3://BUCKET/…',
   });

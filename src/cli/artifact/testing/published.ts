@@ -4,12 +4,12 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { capture } from '../../testing/capture.ts';
 
-/** Writes all files that an artifact needs. `envoy` has 200 KB that cannot be compressed. */
-export function writeArtifactFiles(folder: string): void {
+/** Writes all files that an artifact needs. The bytes of `envoy` cannot be compressed. */
+export function writeArtifactFiles(folder: string, envoyBytes = 200_000): void {
   mkdirSync(folder, { recursive: true });
   for (const name of ['agent', 'start.sh', 'intercept.sh'])
     writeFileSync(join(folder, name), `#!/bin/sh\n# ${name}\n`, { mode: 0o755 });
-  writeFileSync(join(folder, 'envoy'), randomBytes(200_000), { mode: 0o755 });
+  writeFileSync(join(folder, 'envoy'), randomBytes(envoyBytes), { mode: 0o755 });
   writeFileSync(join(folder, 'bootstrap.json'), '{}\n');
   writeFileSync(join(folder, 'root-cert.pem'), '-----BEGIN CERTIFICATE-----\n');
   writeFileSync(join(folder, 'discovery-address'), 'istiod.example.com:15012\n');
