@@ -20,6 +20,8 @@ function shares(costsMs: readonly number[], gapMs = 0): readonly number[] {
 for (const [what, costsMs, gapMs, expected] of [
   ['a watch with expensive events gets a third of the time', [200], 0, [33]],
   ['several such watches share that third', [200, 200, 200], 0, [11, 11, 11]],
+  ['watches with short events share that third too', [10, 10, 10], 0, [11, 11, 11]],
+  ['a watch with expensive events does not starve another', [200, 0.5], 0, [17, 14]],
   ['a flood of cheap events is limited too', [0.5], 0, [33]],
   ['a watch that needs less never pauses', [1], 3, [25]],
 ] as const)
