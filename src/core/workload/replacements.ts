@@ -10,7 +10,7 @@ type Applies = (selecting: Selecting, pods: ChangedPods, labels: Labels) => bool
 
 /** The function returns whether other objects replace one that loses the pods. */
 export function replacementTest(all: readonly Selecting[], versions: ProxyVersions, applies: Applies) {
-  const stemsOf = stemFinder(all, applies);
+  const [findApplying, hasCopy] = [applyingFinder(all, applies), copyTest()];
   return (selecting: Selecting, pods: ChangedPods): boolean => {
     const purpose = purposeOf(selecting);
     if (purpose === undefined) return false;
@@ -19,26 +19,33 @@ export function replacementTest(all: readonly Selecting[], versions: ProxyVersio
       pods.before[revisionKey] ??
       selecting.selector.matchLabels?.[revisionKey] ??
       guessRevision(selecting, pods, versions);
-    const before = countAlike(selecting, pods, stemsOf(purpose, pods, revision));
-    const after = countAlike(selecting, pods, stemsOf(purpose, pods));
+    const [before, after] = [findApplying(purpose, pods, revision), findApplying(purpose, pods)];
+    const [assumption, stem] = [assumptionOf(selecting, pods), stemOf(selecting)];
     // Without the old version, it is not known which other patches have applied.
     const isUnknown = selecting.versions !== undefined && versions.versionOf(revision) === undefined;
-    const hasAsMany = before.alike > 0 && after.alike >= before.alike && after.all >= before.all;
-    return after.ofStem >= (isUnknown ? 1 : Math.max(1, before.ofStem)) || hasAsMany;
+    const ofStem = { before: isUnknown ? undefined : before.byStem.get(stem), after: after.byStem.get(stem) };
+    const hasApplied = before.all.has(assumption) || before.all.has('');
+    return hasCopy(assumption, ofStem) || (hasApplied && hasCopy(assumption, { before: before.all, after: after.all }));
   };
 }
 
+/** The number of objects for each result of `assumptionOf`. */
+type Counts = ReadonlyMap<string, number>;
+
 /**
- * Counts the objects that can be copies of this one. An object with conditions for unknown labels may be for another workload or cluster.
- * So it counts as `alike` only if this one has the same conditions.
+ * An object with conditions for unknown labels may be for another workload or cluster, so it replaces only one with the same conditions.
+ * An object without such conditions replaces any one. The function keeps its sums, because a tenant can write thousands of conditions.
  */
-function countAlike(selecting: Selecting, pods: ChangedPods, { all, byAssumption }: Applying) {
-  const counts = { all, alike: 0, ofStem: 0 };
-  for (const assumption of new Set(['', assumptionOf(selecting, pods)])) {
-    counts.alike += byAssumption.get(assumption)?.count ?? 0;
-    counts.ofStem += byAssumption.get(assumption)?.byStem.get(stemOf(selecting))?.length ?? 0;
-  }
-  return counts;
+function copyTest() {
+  const needed = new Map<Counts, number>();
+  return (assumption: string, { before, after }: Readonly<Record<'before' | 'after', Counts | undefined>>): boolean => {
+    if (after === undefined) return false;
+    const count = (counts: Counts | undefined, key: string): number => counts?.get(key) ?? 0;
+    if (assumption !== '' && count(after, assumption) >= Math.max(1, count(before, assumption))) return true;
+    const withoutCopy = (old: Counts): number =>
+      old.entries().reduce((sum, [key, n]) => sum + (key === '' ? n : Math.max(0, n - count(after, key))), 0);
+    return count(after, '') >= Math.max(1, before === undefined ? 0 : needed.getOrInsertComputed(before, withoutCopy));
+  };
 }
 
 /** The conditions for labels that the pods are not known to have, such as those that istiod or an injector adds. */
@@ -63,37 +70,38 @@ function guessRevision(
   return earlier.find((version) => matches(wanted.pattern, version, namespace))?.replaceAll('.', '-') ?? '';
 }
 
-interface Stems {
-  readonly byStem: ReadonlyMap<string, readonly Selecting[]>;
-  readonly count: number;
-}
-
 interface Applying {
-  readonly all: number;
-  readonly byAssumption: ReadonlyMap<string, Stems>;
+  readonly all: Counts;
+  readonly byStem: ReadonlyMap<string, Counts>;
 }
 
-/** The selectors with this purpose that select the pods after the change, or with `oldRevision` before it. */
-type StemsOf = (purpose: string, pods: ChangedPods, oldRevision?: string) => Applying;
+/** Counts the selectors with this purpose that select the pods after the change, or with `oldRevision` before it. */
+type FindApplying = (purpose: string, pods: ChangedPods, oldRevision?: string) => Applying;
 
 /** Keeps its results, because one EnvoyFilter can have thousands of patches with the same purpose. */
-function stemFinder(all: readonly Selecting[], applies: Applies): StemsOf {
+function applyingFinder(all: readonly Selecting[], applies: Applies): FindApplying {
   const known = new Map<ChangedPods, Map<string, Applying>>();
   let byPurpose: ReadonlyMap<string | undefined, readonly Selecting[]> | undefined;
-  const find: StemsOf = (purpose, pods, oldRevision) => {
+  const find: FindApplying = (purpose, pods, oldRevision) => {
     byPurpose ??= Map.groupBy(all, purposeOf);
     const labels = oldRevision === undefined ? pods.after : { ...pods.before, [revisionKey]: oldRevision };
     const assumed = oldRevision === undefined ? pods : { ...pods, before: labels };
     const found = byPurpose.get(purpose)?.filter((each) => applies(each, assumed, labels)) ?? [];
-    const byAssumption = new Map<string, Stems>();
-    for (const [key, some] of Map.groupBy(found, (each) => assumptionOf(each, pods)))
-      byAssumption.set(key, { byStem: Map.groupBy(some, stemOf), count: some.length });
-    return { all: found.length, byAssumption };
+    const count = (some: readonly Selecting[]): Counts =>
+      mapValues(
+        Map.groupBy(some, (each) => assumptionOf(each, pods)),
+        ({ length }) => length,
+      );
+    return { all: count(found), byStem: mapValues(Map.groupBy(found, stemOf), count) };
   };
   return (purpose, pods, oldRevision) => {
     const key = JSON.stringify([purpose, oldRevision]);
     return known.getOrInsert(pods, new Map()).getOrInsertComputed(key, () => find(purpose, pods, oldRevision));
   };
+}
+
+function mapValues<K, A, B>(map: ReadonlyMap<K, A>, convert: (value: A) => B): ReadonlyMap<K, B> {
+  return new Map(map.entries().map(([key, value]) => [key, convert(value)]));
 }
 
 function stemOf({ name }: Pick<Selecting, 'name'>): string {

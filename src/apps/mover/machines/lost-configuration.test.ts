@@ -90,6 +90,19 @@ test('one new policy does not replace two old ones', async () => {
   assert.deepEqual(await lostPaths([entry], objects.flat()), ['shop/AuthorizationPolicy/deny-a']);
 });
 
+const inEurope = { 'topology.istio.io/cluster': 'eu' };
+
+for (const [what, names, others] of [
+  ['with the same name but for numbers', ['deny-1', 'deny-2', 'deny-3'], []],
+  ["beside another workload's policy", ['a', 'b', 'c'], policyOf('d', '1-3', canonical('other'))],
+] as const)
+  test(`one new policy ${what} does not replace two old ones with different conditions`, async () => {
+    const [first, second, copy] = names;
+    const old = [policyOf(first, '1-2', canonical('vm')), policyOf(second, '1-2', inEurope)];
+    const objects = [...old.flat(), ...policyOf(copy, '1-3', { app: 'vm' }), ...others];
+    assert.equal((await lostPaths([], objects)).length, 2);
+  });
+
 test('the losses of all entries of a machine are reported', async () => {
   const objects = [...policyOf('a', '1-2', { app: 'exporter' }), ...policyOf('b', '1-2', { app: 'vm' })];
   assert.equal((await lostPaths([exporter, entry], objects)).length, 2);
