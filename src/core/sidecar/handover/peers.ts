@@ -75,7 +75,8 @@ function isRestarting(pod: Pod, nowMs: number): boolean {
   const isRecent = (ms: number | undefined, limitMs = restartMs) => ms !== undefined && Math.abs(nowMs - ms) < limitMs;
   if (isRecent(announcedMs) || (!isPodReady(pod) && isRecent(restartedMs))) return true;
   // After a long hook, the new container looks ready before its first probe. Its call ends the announcement when it has settled.
-  const startedMs = parseTimestamp(proxyStatusOf(pod)?.state?.running?.startedAt);
+  // A container that does not run yet counts as just started.
+  const startedMs = parseTimestamp(proxyStatusOf(pod)?.state?.running?.startedAt) ?? nowMs;
   const isUnsettled = (isPodReady(pod) && isRestartPending(pod)) || (announcedMs !== undefined && isRecent(startedMs));
   return isUnsettled && isRecent(restartedMs, 1000 * (pod.spec.terminationGracePeriodSeconds ?? 30) + restartMs);
 }

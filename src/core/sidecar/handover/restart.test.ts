@@ -72,6 +72,7 @@ test('a ServiceEntry for the pods of one node keeps only their bridges', () => {
 for (const [what, announcedMs, startedSeconds, nowSeconds, isReady, expected] of [
   ['has just started after a long hook', 0, 90, 91, true, 'later'],
   ['is not ready yet after a long hook', 0, 90, 92, false, 'later'],
+  ['does not run yet after a long hook', 0, undefined, 92, false, 'later'],
   ['has settled after a long hook', undefined, 90, 93, true, 'now'],
   ['has run for a minute since its call was killed', 0, 90, 151, true, 'now'],
   ['crashes long after its call was killed', 0, 900, 901, true, 'now'],
@@ -79,13 +80,13 @@ for (const [what, announcedMs, startedSeconds, nowSeconds, isReady, expected] of
   test(`a pod may restart beside a replica whose proxy ${what}: ${expected}`, () => {
     const proxy = { revision: 'a', image: 'a' };
     const record = JSON.stringify({ ...proxy, from: proxy, announcedMs, restartedMs: 0 });
-    const running = { startedAt: new Date(1000 * startedSeconds).toISOString() };
+    const running = startedSeconds && { running: { startedAt: new Date(1000 * startedSeconds).toISOString() } };
     const replica: Pod = {
       metadata: { name: 'other', labels, annotations: { 'fairway.dev/moved-proxy': record } },
       spec: { containers: [], terminationGracePeriodSeconds: 120 },
       status: {
         ...(isReady ? status : {}),
-        containerStatuses: [{ name: 'istio-proxy', state: { running } }],
+        containerStatuses: [{ name: 'istio-proxy', state: running ?? {} }],
       },
     };
     const namespace = {
