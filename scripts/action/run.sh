@@ -221,7 +221,7 @@ folder=$(dirname -- "$ROLLOUTS")
 check_links "$ROLLOUTS" "$folder/fairway.yml" "${ROLLOUTS%.y*ml}.lock" ${manifests[@]+"${manifests[@]}"}
 [ -z "${CONFIG:-}" ] || check_links "$CONFIG"
 # Fairway also reads these files in the folders above the manifests.
-while IFS= read -r -d '' ignore; do check_links "$ignore"; done < <(find . -name .fairwayignore -type l -print0 2>/dev/null)
+while IFS= read -r -d '' ignore; do check_links "$ignore"; done < <(find . -iname .fairwayignore -type l -print0 2>/dev/null)
 # fairway.yml names the files of clusters, which can be anywhere below its folder. In YAML, only a backslash can hide the word.
 if [ -n "${CLUSTER:-}" ] || grep -qs 'clusters\|\\' "$folder/fairway.yml"; then check_links "$folder"; fi
 
