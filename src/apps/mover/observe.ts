@@ -21,6 +21,7 @@ import {
   proxyOf,
   proxyStatusOf,
   readEnvoy,
+  usualPorts,
 } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { isRepeatedPull } from '../../core/workload/index.ts';
@@ -30,10 +31,8 @@ import { TrafficWatch } from './traffic-watch.ts';
 /** Sends a request to a port of the pod and returns the body. @throws TransientError */
 export type PodPorts = PodClient['request'];
 
-const adminPort = 15000;
-
 export function adminPortOf(container: string): number {
-  return container === proxyName ? adminPort : bridgePorts({ name: container }).admin;
+  return container === proxyName ? usualPorts.proxyAdminPort : bridgePorts({ name: container }).admin;
 }
 
 export class Observer {

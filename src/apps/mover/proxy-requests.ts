@@ -14,13 +14,13 @@ import {
   readEnvoy,
   restartsAlways,
   retireRequests,
+  usualPorts,
 } from '../../core/sidecar/handover/index.ts';
 import { isUnanswered, TransientError } from '../../core/std/errors.ts';
 import type { PodClient } from './pod-client.ts';
 import { outerHookMs } from './proven-proxies.ts';
 
-const adminPort = 15000;
-const statusPort = 15020;
+const { proxyAdminPort, statusPort } = usualPorts;
 
 /** Closes or drains the Envoy with this admin port. */
 export async function retire(client: Pick<PodClient, 'request'>, step: 'close' | 'drain', port: number): Promise<void> {
@@ -63,7 +63,7 @@ export async function restartProxy(
  */
 async function sendIfClosed(client: Pick<PodClient, 'request'>, path: string, mustAnswer: boolean): Promise<void> {
   try {
-    const { isOpen } = readEnvoy(await client.request('GET', adminPort, envoyQuery));
+    const { isOpen } = readEnvoy(await client.request('GET', proxyAdminPort, envoyQuery));
     if (!isOpen) await client.request('POST', statusPort, path);
   } catch (error) {
     if (mustAnswer && isUnanswered(error)) throw error;

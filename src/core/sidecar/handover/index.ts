@@ -155,3 +155,4 @@ export { type Began, type Step, stepKey } from './step.ts';
 export { readyOrStuck, type StuckPods, stuckObstacle } from './stuck-pods.ts';
 export { trialMarks } from './trial.ts';
 export { trackUnlisted, type Unlisted } from './unlisted.ts';
+export { usualPorts } from './usual-ports.ts';

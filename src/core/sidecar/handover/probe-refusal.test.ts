@@ -13,6 +13,10 @@ for (const [kind, command, moves] of [
   ['livenessProbe', 'sh -c curl localhost:15000/server_info | grep LIVE', false],
   ['readinessProbe', 'curl localhost:15000/stats?filter=server.live', false],
   ['livenessProbe', 'pilot-agent request --debug-port 15000 GET ready', false],
+  ['livenessProbe', 'pilot-agent --log_as_json request GET ready', false],
+  ['livenessProbe', 'sh -c $AGENT request GET ready', false],
+  ['readinessProbe', 'pilot-agent request --debug-port 15021 GET healthz/ready', true],
+  ['readinessProbe', 'curl --request GET localhost:8080/ready', true],
   ['readinessProbe', 'check --timeout-ms 15000', true],
   ['readinessProbe', 'curl -sf localhost:15021/healthz/ready', true],
   ['startupProbe', 'curl -sf localhost:15000/ready', true],
@@ -24,13 +28,14 @@ for (const [kind, command, moves] of [
     assert.equal(bridgeRefusal(pod, to) === undefined, moves);
   });
 
-for (const [port, stays] of [
-  [15_020, true],
-  [15_021, false],
+for (const [command, stays] of [
+  ['curl localhost:15020/healthz/ready', true],
+  ['pilot-agent request --debug-port=15020 GET healthz/ready', true],
+  ['curl localhost:15021/healthz/ready', false],
 ] as const)
-  test(`a strict liveness probe whose command asks port ${port} ${stays ? 'keeps' : 'does not keep'} the bridge`, () => {
+  test(`a strict liveness probe that runs ${command} ${stays ? 'keeps' : 'does not keep'} the bridge`, () => {
     const injected = injectedPod('old');
-    const livenessProbe = { exec: { command: ['curl', `localhost:${port}/healthz/ready`] }, failureThreshold: 1 };
+    const livenessProbe = { exec: { command: command.split(' ') }, failureThreshold: 1 };
     const containers = [...injected.spec.containers, { name: 'probed', livenessProbe }];
     assert.equal(
       lastingObstacle({ ...injected, spec: { ...injected.spec, containers } }, to.image) !== undefined,

@@ -3,15 +3,14 @@
 import type { Refusal } from './memory.ts';
 import { hasRunningBridge, type Pod } from './pod.ts';
 import { isDrained } from './record.ts';
-
-/** Matches any path, because `/ready`, `/server_info` and `/stats` all show Envoy's state. */
-const asksAdminPort = /:15000\b|\bpilot-agent request\b/;
+import { asksPort, usualPorts } from './usual-ports.ts';
 
 /** A move that has begun is finished, because only a restart makes the probe pass again. */
 export function probeRefusal(pod: Pod): Refusal | undefined {
   if (isDrained(pod) || hasRunningBridge(pod)) return undefined;
+  // Any path counts, because `/ready`, `/server_info` and `/stats` all show Envoy's state.
   const found = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])].find(({ readinessProbe, livenessProbe }) =>
-    [readinessProbe, livenessProbe].some((probe) => asksAdminPort.test(probe?.exec?.command?.join(' ') ?? '')),
+    [readinessProbe, livenessProbe].some((probe) => asksPort(probe?.exec?.command, usualPorts.proxyAdminPort)),
   );
   if (found === undefined) return undefined;
   return {

@@ -1,4 +1,5 @@
 // Why a pod cannot move, before anything is changed, each with a way out.
+
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { moverKey, proxyRevision, revisionKey, revisionName } from '../../workload/index.ts';
 import { wouldShareSockets, writtenPaths } from './bridge.ts';
@@ -17,6 +18,7 @@ import {
 import { longestGraceSeconds, longestMoveMs } from './policy.ts';
 import { probeRefusal } from './probe-refusal.ts';
 import { type Destination, hasBridgeTo, isDrained, recordOf } from './record.ts';
+import { usualPorts } from './usual-ports.ts';
 import { configOf } from './variables.ts';
 
 const mirrorKey = 'kubernetes.io/config.mirror';
@@ -81,9 +83,6 @@ function hookRefusal(pod: Pod): Refusal | undefined {
     hint: 'restart the pod instead',
   };
 }
-
-/** The ports of Istio's agent and Envoy that a move uses. */
-const usualPorts = { proxyAdminPort: 15000, statusPort: 15020 } as const;
 
 function portRefusal(pod: Pod): Refusal | undefined {
   const config = configOf(proxyOf(pod));

@@ -3,6 +3,7 @@ import { parseTimestamp } from '../../std/rfc3339.ts';
 import { isGateway, type Pod, proxyName, proxyOf, proxyStatusOf } from './pod.ts';
 import { recordOf } from './record.ts';
 import { proxyRestartPolicy, restartsAlways } from './same-image.ts';
+import { asksPort, usualPorts } from './usual-ports.ts';
 import { isSwitchedOn } from './variables.ts';
 
 /** The kubelet waits longer before each restart that comes within this time after the one before. */
@@ -66,9 +67,9 @@ const pullSeconds = 300;
 /** The first of the failed probes can come at once. An `exec` probe passes through the proxy only if it asks the agent's port. */
 function strictProbe({ spec }: Pod, seconds: number): string | undefined {
   const strict = [...spec.containers, ...(spec.initContainers ?? [])].find(({ name, livenessProbe }) => {
-    const { exec, failureThreshold = 3, periodSeconds = 10 } = livenessProbe ?? {};
-    const asksAgent = exec === undefined || exec.command?.some((word) => word.includes(':15020')) === true;
-    const isProxied = livenessProbe !== undefined && asksAgent && name !== proxyName;
+    if (livenessProbe === undefined || name === proxyName) return false;
+    const { exec, failureThreshold = 3, periodSeconds = 10 } = livenessProbe;
+    const isProxied = exec === undefined || asksPort(exec.command, usualPorts.statusPort);
     return isProxied && (failureThreshold - 1) * periodSeconds < seconds;
   });
   return (
