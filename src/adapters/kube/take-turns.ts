@@ -1,4 +1,4 @@
-// Shares the event loop among the connections to pods, which can send data without end.
+// Shares the event loop among the work for namespaces, such as connections to pods that send data without end.
 import { TurnQueue } from './turn-queue.ts';
 
 /** Calls one function in each turn of the event loop, and takes the namespaces in turn. */

@@ -77,6 +77,8 @@ export interface Wanted {
   readonly isRetired?: ((revision: string) => boolean) | undefined;
   /** What may lose pods when their revision changes. */
   readonly selecting: readonly Selecting[];
+  /** Resolves in a later turn of the event loop. Comparing many pods with `selecting` in one turn could delay the renewal of the Lease. */
+  readonly waitForTurn?: ((namespace: string) => Promise<void>) | undefined;
   /** What pods use, by name; empty if the cluster does not measure it. */
   readonly metrics: ReadonlyMap<string, PodMetrics>;
   /** Undefined if no pod of the namespace is stuck. */
@@ -136,9 +138,11 @@ async function tryInjected(cluster: Cluster, pod: Pod, injected: Pod | undefined
 async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Wanted): Promise<Prepared> {
   const { selecting, podHttp } = wanted;
   const { namespace, name, destination } = move;
+  await wanted.waitForTurn?.(namespace);
   const lost = lostObjects(pod, destination, { namespace, selecting });
   const own = stoppingSelectors(wanted);
-  const stopping = own === selecting ? lost : lostObjects(pod, destination, { namespace, selecting: own });
+  const stopping =
+    own.length === selecting.length ? lost : lostObjects(pod, destination, { namespace, selecting: own });
   const proxy = new ProxyQuestions(new PodClient({ cluster, podHttp }, move), pod);
   const use = wanted.metrics.get(name) ?? (await proxy.readSize());
   const refusal =
@@ -178,6 +182,7 @@ async function overriddenRefusal(
   // A pod that went back to its first proxy can have a revision that new pods do not get.
   if (isCurrent(pod, { revision, image: proxyOf(pod)?.image ?? '' }))
     return { ...refusal, because: `it has ${revision} already, but ${refusal.because}` };
+  await wanted.waitForTurn?.(namespace);
   const [lost] = lostObjects(pod, { revision, image: '' }, { namespace, selecting: stoppingSelectors(wanted) });
   if (lost !== undefined) return { ...refusal, hint: `first change ${lost.path}: ${lost.message}` };
   const versions = { from: versionOfRevision(proxyRevision(pod.metadata) ?? ''), to: versionOfRevision(revision) };

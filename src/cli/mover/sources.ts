@@ -3,6 +3,7 @@ import { get, type IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readText } from '../../adapters/kube/read-text.ts';
+import { takeTurns } from '../../adapters/kube/take-turns.ts';
 import { failOnUpgrade } from '../../adapters/node/fail-on-upgrade.ts';
 import { readMetrics } from '../../apps/mover/pod-metrics.ts';
 import type { Caches } from '../../apps/mover/pods/caches.ts';
@@ -38,7 +39,15 @@ export interface Inputs {
 
 type PodSources = Pick<
   LeadContext,
-  'isServed' | 'readMeshes' | 'readSelecting' | 'readMetrics' | 'readStuck' | 'readPending' | 'readProgress' | 'cleanUp'
+  | 'isServed'
+  | 'waitForTurn'
+  | 'readMeshes'
+  | 'readSelecting'
+  | 'readMetrics'
+  | 'readStuck'
+  | 'readPending'
+  | 'readProgress'
+  | 'cleanUp'
 >;
 
 export function podSources({ cluster, caches, log, readRules, nowMs }: Inputs): PodSources {
@@ -69,7 +78,9 @@ export function podSources({ cluster, caches, log, readRules, nowMs }: Inputs): 
 function waySources(cluster: Cluster, nowMs: () => number) {
   const readAll = revisionSelectors(cluster, nowMs);
   const readForUrgent = revisionSelectors(cluster, nowMs, { skipsTenants: true });
+  const inTurn = takeTurns();
   return {
+    waitForTurn: (namespace: string) => new Promise<void>((resolve) => inTurn(namespace, resolve)),
     readMeshes: sharedRead(() => readMeshConfigMaps(cluster), nowMs),
     readSelecting: (namespace: string, isUrgent: boolean) => (isUrgent ? readForUrgent : readAll)(namespace),
     readMetrics: (namespace: string) => readMetrics(cluster, namespace),

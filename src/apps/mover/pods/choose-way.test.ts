@@ -276,3 +276,12 @@ test('a pod that leaves HBONE waits until its label is old enough for replace', 
     ['in-place', 'later'],
   );
 });
+
+for (const way of ['in-place', 'replace'] as const)
+  test(`the way ${way} waits for the turn of its namespace before it compares selectors`, async () => {
+    const { pod: ofDeployment, context } = replaceable(injectedPod('b'));
+    const pod = way === 'replace' ? ofDeployment : injectedPod('a');
+    const waitForTurn = (namespace: string) => Promise.reject(new Error(`turn of ${namespace}`));
+    const own = { ...context, waitForTurn, readMetrics: async () => new Map() };
+    await assert.rejects(chooseWay(own, pod, { namespace: 'shop', to: 'b', ways: [way] }), /turn of shop/);
+  });

@@ -22,7 +22,7 @@ import { podReader, readReplicaRefusal } from '../replicas.ts';
 import { type MeshSource, readTrustRefusal } from '../trust-refusal.ts';
 import { refusalInPlace, refusalToReplace } from './warning-refusals.ts';
 
-export interface WayContext extends Access, MeshSource {
+export interface WayContext extends Access, MeshSource, Pick<Wanted, 'waitForTurn'> {
   readonly nowMs: () => number;
   /** The way back asks no injector, but it needs the control plane. */
   readonly isServed: (revision: string) => boolean;
@@ -116,6 +116,7 @@ async function readNamespaceFacts(context: WayContext, request: Request) {
     selecting: await selectingFor(context, request),
     metrics: await context.readMetrics(request.namespace),
     stuck: await context.readStuck?.(request.namespace),
+    waitForTurn: context.waitForTurn,
     nowMs: context.nowMs(),
   };
 }
@@ -145,7 +146,9 @@ async function tryReplace(context: WayContext, pod: Pod, request: Request): Prom
 async function readLosses(context: WayContext, pod: Pod, created: Pod, request: Request): Promise<readonly Problem[]> {
   const { namespace, to } = request;
   const after = { revision: to, image: proxyOf(created)?.image ?? '', labels: created.metadata.labels ?? {} };
-  return lostObjects(pod, after, { namespace, selecting: await selectingFor(context, request) });
+  const selecting = await selectingFor(context, request);
+  await context.waitForTurn?.(namespace);
+  return lostObjects(pod, after, { namespace, selecting });
 }
 
 function goesBack(pod: Pod, { to, isUrgent, isForward }: Request): boolean {
