@@ -12,13 +12,15 @@ const mostTimeOuts = 5;
 const request = { method: 'GET', path: '/ready', timeoutMs: 10_000 } as const;
 
 export async function logHungEnvoy(folders: Folders, { host, log }: Context): Promise<never> {
-  let timeOuts = 0;
+  let [timeOuts, lastPid] = [0, 0];
   for (;;) {
     await pause(host, checkEveryMs);
     const proxy = findServing(host, folders);
     const isSilent = proxy !== undefined && hasTimedOut(await fetchAdmin(host, proxy.slot, request));
-    timeOuts = isSilent ? timeOuts + 1 : 0;
-    if (isSilent && timeOuts % mostTimeOuts === 0)
+    if (!isSilent || proxy.pid !== lastPid) timeOuts = 0;
+    if (!isSilent) continue;
+    [timeOuts, lastPid] = [timeOuts + 1, proxy.pid];
+    if (timeOuts % mostTimeOuts === 0)
       log(
         'error',
         'the admin port of Envoy has not answered for five minutes; it gets no new endpoints or certificates',

@@ -36,6 +36,7 @@ const rows: readonly (readonly [script: string, env: Readonly<Record<string, str
   ['start.sh', { CA_ROOT_CA: '/old.pem' }, /^CA_ROOT_CA=.*\/root-cert\.pem$/m],
   ['start.sh', { CA_ADDR: 'ca.test:443' }, /^CA_ADDR=ca\.test:443$/m],
   ['start.sh', { CA_ADDR: 'ca.test:443', CA_ROOT_CA: 'SYSTEM' }, /^CA_ROOT_CA=SYSTEM$/m],
+  ['start.sh', { PROXY_TRIAL: 'true' }, /^WASM_HTTP_REQUEST_MAX_RETRIES=1$/m],
   ['intercept.sh', {}, /^warning: .*Linux 5\.14.*\nistio-iptables/],
   ['intercept.sh', { ISTIO_CUSTOM_IP_TABLES: 'true' }, /^warning: .*\n$/],
 ];
