@@ -93,7 +93,7 @@ test('one new policy does not replace two old ones', async () => {
 const inEurope = { 'topology.istio.io/cluster': 'eu' };
 
 for (const [what, names, others] of [
-  ['with the same name but for numbers', ['deny-1', 'deny-2', 'deny-3'], []],
+  ['whose name differs only in numbers', ['deny-1', 'deny-2', 'deny-3'], []],
   ["beside another workload's policy", ['a', 'b', 'c'], policyOf('d', '1-3', canonical('other'))],
 ] as const)
   test(`one new policy ${what} does not replace two old ones with different conditions`, async () => {

@@ -19,15 +19,28 @@ interface Bucket {
   readonly at: (path: string) => { readonly Bucket: string; readonly Key: string };
 }
 
+export function s3Store(address: URL, env: Io['env']): Store {
+  const name = `s3://${address.host}${address.pathname}`.replace(/\/*$/, '');
+  const folder = unescape(address.pathname).replace(/^\/+|\/+$/g, '');
+  const at = (path: string) => ({ Bucket: address.host, Key: folder === '' ? path : `${folder}/${path}` });
+  const bucket: Bucket = { client: clientFor(env), name, at };
+  return {
+    name,
+    get: (path, from = 0) => getObject(bucket, path, from),
+    put: async (path, content) => void (await putObject(bucket, path, content)),
+    create: (path, content) => putObject(bucket, path, content, '*'),
+  };
+}
+
 /** By default, the SDK waits without a limit. So does Node for the tunnel of a proxy. */
 const idleMs = 60_000;
 
-export function s3Store(address: URL, env: Io['env']): Store {
+function clientFor(env: Io['env']): S3Client {
   // Servers that are compatible with S3 have neither a host name per bucket nor all checksums.
   const forcePathStyle = (env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL']) !== undefined;
   // The SDK knows only the first variable.
   const region = env['AWS_REGION'] ?? env['AWS_DEFAULT_REGION'];
-  const client = new S3Client({
+  return new S3Client({
     ...(region && { region }),
     forcePathStyle,
     requestChecksumCalculation: 'WHEN_REQUIRED',
@@ -38,16 +51,6 @@ export function s3Store(address: URL, env: Io['env']): Store {
       httpsAgent: httpsAgent(env, { idleMs }),
     },
   });
-  const name = `s3://${address.host}${address.pathname}`.replace(/\/*$/, '');
-  const folder = unescape(address.pathname).replace(/^\/+|\/+$/g, '');
-  const at = (path: string) => ({ Bucket: address.host, Key: folder === '' ? path : `${folder}/${path}` });
-  const bucket: Bucket = { client, name, at };
-  return {
-    name,
-    get: (path, from = 0) => getObject(bucket, path, from),
-    put: async (path, content) => void (await putObject(bucket, path, content)),
-    create: (path, content) => putObject(bucket, path, content, '*'),
-  };
 }
 
 async function getObject({ client, name, at }: Bucket, path: string, from: number): Promise<Part | undefined> {
