@@ -33,12 +33,20 @@ check_links() {
       [[ $real/ == "$top"/* && ${real#"$top"}/ != */.[gG][iI][tT]/* ]] || fail "$link is a link to a file outside of the repository"
       # realpath does not follow a link whose absolute path is too long, but the kernel does.
       [[ ! -e $link || ($link -ef $real && ! -L $real) ]] || fail "$link is a link to a file outside of the repository"
+      check_broken "$link"
       [[ -L $link && -d $real ]] || continue
       for folder in ${checked_folders[@]+"${checked_folders[@]}"}; do [ "$folder" != "$real" ] || continue 2; done
       checked_folders+=("$real")
       check_links ".${real#"$top"}"
     done < <(printf '%s\0' "./$path"; find -H "./$path" -type l -print0 2>/dev/null)
   done
+}
+
+# A missing folder can appear later, as /proc/PID does. The kernel then follows links that `realpath -m` has removed together with a `..`.
+check_broken() {
+  local path=$1
+  while [[ ! -e $path && ! -L $path ]]; do path=${path%/*}; done
+  [[ -e $path ]] || realpath -- "$path" >/dev/null 2>&1 || fail "$path is a link into a folder that does not exist; remove the link"
 }
 
 # Runs Fairway with the arguments. Its output is in $work/out, its messages in $work/log.

@@ -248,6 +248,19 @@ test('action: a link to a secret of the runner is not read, one within the repos
   );
 });
 
+for (const [what, target, manifests, isRejected] of [
+  ['a missing folder that may appear', '/proc/4194304/../self/cwd/rollouts.yml', '.', true],
+  ['such a folder, above the manifests', '/proc/4194304/../self/cwd', 'link.yaml/deploy', true],
+  ['a missing file of the repository', 'generated.yaml', '.', false],
+] as const)
+  test(`action: a broken link to ${what} is ${isRejected ? 'rejected' : 'accepted'}`, () => {
+    const { stdout } = run('production: {1-25-2: 100}\n', {
+      link: target,
+      env: { MODE: 'mutate', MANIFESTS: manifests },
+    });
+    assert.equal(/::error .*link\.yaml is a link/.test(stdout), isRejected, stdout);
+  });
+
 test('action: a .fairwayignore above the manifests must not link out of the repository', () => {
   const [files, links] = [{ 'deploy/a.yaml': '' }, { '.fairwayignore': '/etc/hostname' }];
   const { stdout } = run('production: {1-25-2: 100}\n', { files, links, env: { MODE: 'mutate', MANIFESTS: 'deploy' } });
