@@ -27,6 +27,7 @@ import {
   prunedWith,
   qualifiedKind,
   selectableLabels,
+  waypointController,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { configurationsOf, entriesOf, namespacesOf, replicaSetsOf } from '../shared/cluster-objects.ts';
@@ -160,7 +161,7 @@ function summaryOf(workload: Workload, { facts, injected, ownerLabel }: Found): 
       templateProxy: outsideMesh || injected === undefined || workload.mayKeepProxy ? facts.templateProxy : undefined,
       installedWith: prunedWith(metadata.labels),
       ...(identity.kind === 'Gateway' ? { stuck: 'gateway' as const } : { stuck: unreached, controllerKind }),
-      isWaypoint: metadata.labels?.[managedGatewayKey] === 'istio.io-mesh-controller' || undefined,
+      isWaypoint: metadata.labels?.[managedGatewayKey] === waypointController || undefined,
       ...versionLimits(workload),
       kindDependences: outsideMesh ? undefined : workload.kindDependences,
       namedServices: outsideMesh ? undefined : workload.namedServices,

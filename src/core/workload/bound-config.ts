@@ -3,6 +3,7 @@
 import { asList, asObject, type JsonObject, nameOf, textAt } from '../std/json.ts';
 import { gatewayNameKey } from './gateway-api.ts';
 import { revisionKey, textMap } from './labels.ts';
+import { managedGatewayKey, waypointController } from './proxy-revision.ts';
 import { type PodSelector, workloadSelector } from './selector.ts';
 
 const groups = /^(?:networking|security|telemetry|extensions)\.istio\.io\//;
@@ -46,15 +47,34 @@ function labelSelector(object: JsonObject): readonly PodSelector[] {
     matchLabels: { ...matchLabels, [revisionKey]: revision },
     matchExpressions: [...matchExpressions, ...gatewayConditions(kind, object)],
   };
-  return [{ path: boundPath, selector: own, crossesNamespaces: !isLocal, ...effectOf(kind, object) }];
+  return [
+    {
+      path: boundPath,
+      selector: own,
+      crossesNamespaces: !isLocal || targetsOf(object).some(isService),
+      ...effectOf(kind, object),
+    },
+  ];
 }
 
 /** Istio's policies and filters with `targetRefs` apply only to the Gateway API's gateways and to waypoints. */
 function gatewayConditions(kind: string, object: JsonObject) {
+  const targets = targetsOf(object);
+  if (targets.length === 0 && !ofGateways.test(kind)) return [];
+  const ofGateway = { key: gatewayNameKey, operator: 'Exists' };
+  const ofWaypoint = { key: managedGatewayKey, operator: 'In', values: [waypointController] };
+  return targets.length > 0 && targets.every(isService) ? [ofGateway, ofWaypoint] : [ofGateway];
+}
+
+function targetsOf(object: JsonObject): readonly unknown[] {
+  if (!groups.test(textAt(object, 'apiVersion') ?? '')) return [];
   const { targetRef, targetRefs } = asObject(object['spec']);
-  const hasTargets =
-    (targetRef ?? asList(targetRefs)[0]) !== undefined && groups.test(textAt(object, 'apiVersion') ?? '');
-  return hasTargets || ofGateways.test(kind) ? [{ key: gatewayNameKey, operator: 'Exists' }] : [];
+  return [targetRef ?? [], asList(targetRefs)].flat();
+}
+
+/** The waypoint of such a target enforces its policies, and can be in any namespace (`istio.io/use-waypoint-namespace`). */
+function isService(target: unknown): boolean {
+  return /^Service(?:Entry)?$/.test(textAt(asObject(target), 'kind') ?? '');
 }
 
 function effectOf(kind: string, { spec }: JsonObject): Pick<PodSelector, 'effect'> {
@@ -75,6 +95,7 @@ function versionSelectors(object: JsonObject): readonly PodSelector[] {
     ...workloadSelector(labelsOf(ofWorkloads)),
     matchExpressions: gatewayConditions('EnvoyFilter', object),
   };
+  const crossesNamespaces = targetsOf(object).some(isService);
   return asList(configPatches).flatMap((item, index) => {
     const patch = asObject(item);
     const { key, pattern } = versionPattern(asObject(asObject(patch['match'])['proxy']));
@@ -85,7 +106,7 @@ function versionSelectors(object: JsonObject): readonly PodSelector[] {
       /^envoy\.(?:filters\.\w+\.)?/,
       '',
     );
-    return pattern === '' ? [] : [{ path, selector, crossesNamespaces: false, versions, effect }];
+    return pattern === '' ? [] : [{ path, selector, crossesNamespaces, versions, effect }];
   });
 }
 

@@ -42,3 +42,24 @@ for (const [group, kind, spec, expected] of [
     const isSelected = (own: Labels) => found.some((each) => selects(each.selector, own));
     assert.deepEqual([labels, { ...labels, [gatewayNameKey]: 'web' }].map(isSelected), expected);
   });
+
+const ingress = { ...labels, [gatewayNameKey]: 'web' };
+const waypoint = { ...ingress, 'gateway.istio.io/managed': 'istio.io-mesh-controller' };
+
+for (const [group, kind, targetKind, expected] of [
+  ['security.istio.io', 'AuthorizationPolicy', 'Service', ['waypoint']],
+  ['security.istio.io', 'RequestAuthentication', 'ServiceEntry', ['waypoint']],
+  ['networking.istio.io', 'EnvoyFilter', 'Service', ['waypoint']],
+  ['security.istio.io', 'AuthorizationPolicy', 'Gateway', []],
+] as const)
+  test(`in other namespaces, a ${kind} for a ${targetKind} applies to: ${expected.join() || 'nothing'}`, () => {
+    const spec = { targetRefs: [{ kind: targetKind, name: 'web' }], configPatches };
+    const found = boundSelectors({ apiVersion: `${group}/v1`, kind, metadata: { labels }, spec });
+    const selected = Object.entries({ sidecar: labels, ingress, waypoint }).filter(([, own]) =>
+      found.every((each) => each.crossesNamespaces && selects(each.selector, own)),
+    );
+    assert.deepEqual(
+      selected.map(([name]) => name),
+      expected,
+    );
+  });

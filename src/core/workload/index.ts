@@ -138,6 +138,7 @@ export {
   revisionName,
   usesCniPlugin,
   validRevisionName,
+  waypointController,
 } from './proxy-revision.ts';
 export { componentKey, prunedWith } from './pruned.ts';
 export { isFailedPull, isRepeatedPull } from './pull-errors.ts';
