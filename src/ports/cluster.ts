@@ -58,6 +58,8 @@ export interface Follower {
   readonly hasFailed: () => boolean;
   /** How many objects had a change or deletion that the server did not report; found by checks. */
   readonly missed: () => number;
+  /** Whether the copy may be older than a few seconds: no watch runs, or it cannot keep up. */
+  readonly isBehind: () => boolean;
   /** Time since the last data from the server. */
   readonly silentMs: () => number;
   readonly stop: () => void;

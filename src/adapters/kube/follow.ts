@@ -5,6 +5,7 @@ import {
   type Effect,
   type Input,
   initialState,
+  isBehind,
   isTooLong,
   type Policy,
   pageLimits,
@@ -37,6 +38,7 @@ export function followResource(
     absent: () => follower.absent,
     hasFailed: () => follower.hasFailed,
     missed: () => follower.missed,
+    isBehind: () => isBehind(follower.state, options.nowMs()),
     silentMs: () => Math.max(0, options.nowMs() - follower.state.lastMessageMs),
     stop: () => follower.feed({ kind: 'stop' }),
   };
@@ -171,6 +173,9 @@ class ResourceFollower {
       {
         value: (value) => {
           if (isActive) this.receiveEvent(value);
+        },
+        paused: (ms) => {
+          if (isActive) this.feed({ kind: 'paused', ms });
         },
         end: (ended) => {
           if (isActive) this.end(ended);

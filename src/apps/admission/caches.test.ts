@@ -13,7 +13,7 @@ test('a kind that is removed from fairway.yml is neither watched nor known', asy
     send: async () => ({ status: 200, body: { resources: [{ kind: 'CloneSet', name: 'clonesets' }] } }),
     follow: ({ plural }: Resource) => {
       watched.add(plural);
-      return { synced: () => true, stop: () => watched.delete(plural) };
+      return { synced: () => true, isBehind: () => false, stop: () => watched.delete(plural) };
     },
   } as unknown as Cluster;
   const caches = startCaches({ cluster, log, metrics: createMetrics(), nowMs: () => 0, owners: 'selectors' });
@@ -49,3 +49,23 @@ test('the caches are not complete until the ReplicaSets without a Deployment hav
   assert.deepEqual(before, [undefined, false]);
   assert.equal([...(caches.tableFacts()?.selecting ?? [])].length, 1);
 });
+
+for (const [behind, expected] of [
+  ['deployments', true],
+  ['replicasets', true],
+  ['statefulsets', undefined],
+] as const)
+  test(`while ${behind} are behind, the owners of a Deployment's pod are ${expected ? 'behind' : 'current'}`, (t) => {
+    const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'Deployment', name: 'web', uid: 'web', controller: true }];
+    const metadata = { name: 'web-1', uid: 'web-1', creationTimestamp: '2026-01-01T00:00:00Z', ownerReferences };
+    const cluster = {
+      follow: ({ plural }: Resource, _what: string, sink: Sink) => {
+        if (plural === 'replicasets') sink.put({ metadata });
+        return { synced: () => true, isBehind: () => plural === behind, stop: () => {} };
+      },
+    } as unknown as Cluster;
+    const caches = startCaches({ cluster, log, metrics: createMetrics(), nowMs: () => 0, owners: 'selectors' });
+    t.after(caches.stop);
+    const owner = { group: 'apps', kind: 'ReplicaSet', name: 'web-1', uid: 'web-1' };
+    assert.equal(caches.ownersOf(owner, { namespace: 'shop', dryRun: true }).isBehind, expected);
+  });

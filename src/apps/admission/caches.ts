@@ -4,7 +4,6 @@ import { matching, revisionBehind } from '../../core/admission/injectors/index.t
 import type { ClusterFacts } from '../../core/admission/policy-table/index.ts';
 import {
   failedCreations,
-  type OwnerReference,
   ownerIndex,
   type ProvenKinds,
   Rejections,
@@ -30,6 +29,7 @@ import { type Follow, type FollowedInjectors, followConfigurations, followLabels
 import { followPods, followStartingPods, podWatches } from './follow-pods.ts';
 import { followServices } from './follow-services.ts';
 import type { Metrics } from './metrics.ts';
+import { ownerLag, unknownOwners } from './owner-facts.ts';
 import { ownerSink } from './owner-sink.ts';
 import { startStandalone } from './standalone.ts';
 
@@ -86,8 +86,11 @@ export function startCaches(options: Options): Caches {
   const standalone = startStandalone({ index, cluster, log, changed });
   const follow = (resource: Resource, what: 'metadata' | 'objects', sink: Sink): void =>
     void followings.set(keyOf(resource), cluster.follow(resource, what, sink));
-  const followOwners = (type: WatchedType): void =>
+  const lag = ownerLag(followings);
+  const followOwners = (type: WatchedType): void => {
+    lag.add(type);
     follow(type, type.what, ownerSink(type, { index, standalone, changed }));
+  };
   for (const type of watchedTypes) if (owners === 'all' || maySelectByRevision(type)) followOwners(type);
   let meshVersion = 0;
   const meshChanged = (): void => {
@@ -116,9 +119,8 @@ export function startCaches(options: Options): Caches {
     ...meshLookups(labels, mesh, synced),
     ownersOf: (controller, { namespace, dryRun }) => {
       const isReal = !dryRun && labels.get(namespace) !== undefined;
-      return synced()
-        ? index.ownersOf(controller, firstSeen.of({ namespace, remembers: isReal }))
-        : unknownOwners(controller);
+      if (!synced()) return unknownOwners(controller);
+      return lag.mark(index.ownersOf(controller, firstSeen.of({ namespace, remembers: isReal })));
     },
     holds,
     selectors: { owners: index.selecting, servicesIn: services.inNamespace, kinds: kinds.synced },
@@ -192,7 +194,3 @@ export const emptyCaches: Caches = {
   synced: () => true,
   stop: () => Promise.resolve(),
 };
-
-function unknownOwners(controller: OwnerReference | undefined): ReturnType<ReviewContext['ownersOf']> {
-  return { chain: [], end: controller === undefined ? { kind: 'top' } : { kind: 'missing', reference: controller } };
-}

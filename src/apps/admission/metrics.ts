@@ -66,19 +66,17 @@ export function createMetrics() {
 }
 
 function caches(registers: Registry[]) {
+  const byResource = (name: string, help: string) => new Gauge({ registers, name, help, labelNames: ['resource'] });
   return {
-    cacheSynced: new Gauge({
-      registers,
-      name: 'fairway_admission_cache_synced',
-      help: '1 after the first complete copy of a resource.',
-      labelNames: ['resource'],
-    }),
-    cacheSilence: new Gauge({
-      registers,
-      name: 'fairway_admission_cache_silence_seconds',
-      help: 'Time since the last event or bookmark of a resource.',
-      labelNames: ['resource'],
-    }),
+    cacheSynced: byResource('fairway_admission_cache_synced', '1 after the first complete copy of a resource.'),
+    cacheSilence: byResource(
+      'fairway_admission_cache_silence_seconds',
+      'Time since the last event or bookmark of a resource.',
+    ),
+    cacheBehind: byResource(
+      'fairway_admission_cache_behind',
+      '1 while the watch of a resource is down or cannot keep up.',
+    ),
     cacheMissed: new Counter({
       registers,
       name: 'fairway_admission_cache_missed_total',

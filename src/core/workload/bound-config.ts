@@ -1,9 +1,9 @@
 // Configuration that applies to one revision: istiod ignores each object of Istio whose own label istio.io/rev is another revision (istio/istio
 // pkg/config/model.go, LabelsInRevision). So such a label selects pods by their revision, as a selector does.
 import { asList, asObject, type JsonObject, nameOf, textAt } from '../std/json.ts';
-import { gatewayNameKey } from './gateway-api.ts';
+import { gatewayNameKey, waypointController } from './gateway-api.ts';
 import { revisionKey, textMap } from './labels.ts';
-import { managedGatewayKey, waypointController } from './proxy-revision.ts';
+import { managedGatewayKey } from './proxy-revision.ts';
 import { type PodSelector, workloadSelector } from './selector.ts';
 
 const groups = /^(?:networking|security|telemetry|extensions)\.istio\.io\//;

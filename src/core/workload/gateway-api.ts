@@ -6,6 +6,9 @@ import { shellWord } from '../std/shell-flag.ts';
 /** Label of the pods that istiod creates for a Gateway: its name. */
 export const gatewayNameKey = 'gateway.networking.k8s.io/gateway-name';
 
+/** The value of the label `gateway.istio.io/managed` for a waypoint. */
+export const waypointController = 'istio.io-mesh-controller';
+
 /** Istio has its own kind of this name. */
 export function isApiGateway(object: JsonObject): boolean {
   return (

@@ -17,7 +17,7 @@ export { customInjectionOf } from './custom-injection.ts';
 export { discoverySelectorsOf, discoveryText, hiddenNamespaces, type LabelChange, undiscovered } from './discovery.ts';
 export { type Evictable, unevictable } from './evictions.ts';
 export { isFinished, notEnded } from './finished.ts';
-export { gatewayNameKey, isIstioGateway, labelGatewaysArguments } from './gateway-api.ts';
+export { gatewayNameKey, isIstioGateway, labelGatewaysArguments, waypointController } from './gateway-api.ts';
 export { guardAnnotation, guardSeconds } from './guard-annotation.ts';
 export { hasNoShell, holdHook, lacksHookProgram, longestSleepSeconds } from './hold-hook.ts';
 export { initContainerProblem, isIstioContainer, mayDependOnSidecarKind } from './init-containers.ts';
@@ -138,7 +138,6 @@ export {
   revisionName,
   usesCniPlugin,
   validRevisionName,
-  waypointController,
 } from './proxy-revision.ts';
 export { componentKey, prunedWith } from './pruned.ts';
 export { isFailedPull, isRepeatedPull } from './pull-errors.ts';

@@ -12,8 +12,6 @@ export const moverKey = 'fairway.dev/mover';
 
 /** Label of the gateways that istiod creates. */
 export const managedGatewayKey = 'gateway.istio.io/managed';
-/** The value of that label for a waypoint. */
-export const waypointController = 'istio.io-mesh-controller';
 
 interface PodMetadata {
   readonly labels?: Labels | undefined;

@@ -42,6 +42,7 @@ export function fakeCluster(
         hasFailed: () => failed.has(key),
         absent: () => false,
         missed: () => 2,
+        isBehind: () => false,
         silentMs: () => 0,
         stop: () => void sinks.delete(key),
       };

@@ -1,4 +1,6 @@
 // Public API of reflector: the state machine of a list and watch.
+
+export { isBehind } from './lag.ts';
 export {
   defaultPolicy,
   type Effect,

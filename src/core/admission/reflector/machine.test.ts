@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { prng } from '../../std/prng.ts';
+import { isBehind } from './lag.ts';
 import {
   defaultPolicy,
   type Effect,
@@ -275,4 +276,28 @@ test('a page that times out is requested with fewer objects, and only quick page
     [51_000, page('1', [], 'b')],
   ]);
   assert.deepEqual(effects, ['list 500', 'list 125', 'list 125 from a', 'list 250 from b']);
+});
+
+const pauses = (count: number, ms: number, everyMs: number) =>
+  Array.from({ length: count }, (_, index): [number, Input] => [1000 + index * everyMs, { kind: 'paused', ms }]);
+
+for (const [what, inputs, nowMs, expected] of [
+  ['a watch without pauses', [], 1000, false],
+  ['a short pause in each second', pauses(100, 40, 1000), 100_000, false],
+  ['a flood of large events', pauses(100, 400, 600), 61_000, true],
+  ['a flood that has ended 15 seconds ago', pauses(100, 400, 600), 76_000, false],
+  ['a failed watch', [[1000, { kind: 'failed' }]], 1100, true],
+] as const)
+  test(`after ${what}, the copy is ${expected ? 'behind' : 'current'}`, () => {
+    const { state } = run([[0, start], [10, page('1', [])], ...inputs]);
+    assert.equal(isBehind(state, nowMs), expected);
+  });
+
+test('the delay does not grow after watches that have delivered events', () => {
+  const cutWatches = [1, 2, 3].flatMap((n): [number, Input][] => [
+    [2000 * n, item('changed', 'a', String(n))],
+    [2000 * n + 10, { kind: 'failed' }],
+    [2000 * n + 1500, due],
+  ]);
+  assert.equal(run([[0, start], [10, page('0', [])], ...cutWatches]).state.failures, 1);
 });

@@ -17,6 +17,7 @@
 //
 //    stop leads from every state to stopped, which ignores all inputs.
 import type { Prng } from '../../std/prng.ts';
+import { afterPause } from './lag.ts';
 import { grownLimit, shrunkLimit } from './page-bytes.ts';
 
 export interface Policy {
@@ -68,6 +69,8 @@ export type Input =
   | { readonly kind: 'changed'; readonly item: Item }
   | { readonly kind: 'deleted'; readonly item: Item }
   | { readonly kind: 'bookmark'; readonly version: string }
+  /** The client reads no events for this time, because they need too much processor time. */
+  | { readonly kind: 'paused'; readonly ms: number }
   /** The server ended the stream normally. */
   | { readonly kind: 'closed' }
   /** The timer has expired. */
@@ -115,6 +118,8 @@ export interface State {
   readonly page: { readonly limit: number; readonly continue?: string } | undefined;
   /** When the next check is due. */
   readonly checkAtMs: number;
+  /** See `afterPause`. */
+  readonly calmAtMs: number;
 }
 
 export interface Context {
@@ -139,6 +144,7 @@ export function initialState(nowMs: number): State {
     hasBookmarks: false,
     page: undefined,
     checkAtMs: Number.POSITIVE_INFINITY,
+    calmAtMs: nowMs,
   };
 }
 
@@ -253,6 +259,8 @@ function whileWatching(state: State, input: Input, context: Context): Step {
       return receive(state, input.item.version, context, { kind: 'remove', key: input.item.key });
     case 'bookmark':
       return takeBookmark(state, input.version, context);
+    case 'paused':
+      return [{ ...state, calmAtMs: afterPause(state.calmAtMs, input.ms, context.nowMs) }, []];
     case 'closed':
     case 'failed':
       return endWatch(state, input, context);
@@ -290,7 +298,8 @@ function cancel([state, effects]: Step): Step {
 
 function endWatch(state: State, input: Extract<Input, { kind: 'closed' | 'failed' }>, context: Context): Step {
   const isHealthy = context.nowMs - state.sentMs >= context.policy.healthyMs;
-  const next: State = isHealthy ? { ...state, failures: 0 } : state;
+  // The server ends a watch that is too slow. A growing delay would only add to its lag.
+  const next: State = isHealthy || state.lastMessageMs > state.sentMs ? { ...state, failures: 0 } : state;
   if (input.kind === 'failed')
     return fail(input.status === 410 ? { ...next, version: undefined } : next, input, context);
   const wasSilent = state.lastMessageMs <= state.sentMs && context.nowMs - state.sentMs >= context.policy.silenceMs;

@@ -128,3 +128,8 @@ test('a deploy in the future has age 0', () => {
   assert.equal(ageMs({ atMs: now + 5000 }, now), 0);
   assert.equal(ageMs({ atMs: now - 5000 }, now), 5000);
 });
+
+test('the last deploy is unknown while the copy of the workload is behind', () => {
+  const workload = { group: 'apps', kind: 'StatefulSet', namespace: 'shop', name: 'db', uid: 'db', createdMs: 0 };
+  assert.equal(lastDeploy({ chain: [workload], end: { kind: 'top' }, isBehind: true }, 1).kind, 'unknown');
+});

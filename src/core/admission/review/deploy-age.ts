@@ -20,6 +20,8 @@ export interface OwnerFacts {
   /** The newest creation among the ReplicaSets and ControllerRevisions of the topmost known owner. */
   readonly newestRolloutMs?: number;
   readonly end: ChainEnd;
+  /** The copy of one of these kinds is behind the cluster. A deploy can be missing, and a missing owner may not arrive soon. */
+  readonly isBehind?: boolean;
 }
 
 /** Why the chain ends. */
@@ -42,6 +44,7 @@ export function lastDeploy(facts: OwnerFacts, nowMs: number): LastDeploy {
   const { chain, end } = facts;
   if (end.kind === 'missing') return { kind: 'unknown', reference: end.reference };
   const top = chain.at(-1);
+  if (facts.isBehind === true && top !== undefined) return { kind: 'unknown', reference: top };
   const known = top === undefined ? [] : [deployOf(top, facts.newestRolloutMs, nowMs)];
   if (end.kind === 'unwatched') return newest([...known, { kind: 'at', atMs: end.firstSeenMs, by: 'first-sight' }]);
   return newest(known.length > 0 ? known : [{ kind: 'at', atMs: nowMs, by: 'bare-pod' }]);

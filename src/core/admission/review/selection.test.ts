@@ -31,3 +31,19 @@ for (const [own, kind] of [
     );
     assert.equal(found?.kind, kind);
   });
+
+const deployment = { group: 'apps', kind: 'Deployment', name: 'web', uid: 'web' };
+const replicaSet = { group: 'apps', kind: 'ReplicaSet', name: 'web-5d8f', uid: 'set', namespace: 'shop', createdMs: 0 };
+const rollout = { ...deployment, group: 'argoproj.io', kind: 'Rollout' };
+
+for (const [what, chain, reference, isBehind, expected] of [
+  ['Deployment is missing', [replicaSet], deployment, false, 'uncached'],
+  ['Rollout is missing', [replicaSet], rollout, false, undefined],
+  ['ReplicaSet is missing for a moment', [], replicaSet, false, undefined],
+  ['ReplicaSet is missing from a copy that is behind', [], replicaSet, true, 'uncached'],
+] as const)
+  test(`the selector of a pod whose ${what} is ${expected ?? 'known'}`, () => {
+    const owners = () => ({ chain, end: { kind: 'missing', reference }, isBehind }) as const;
+    const pod = { namespace: 'shop', label: 'a', labels: { 'pod-template-hash': '5d8f' }, owners };
+    assert.equal(selectionOf(pod, { owners: () => [], servicesIn: () => [] })?.kind, expected);
+  });

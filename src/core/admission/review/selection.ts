@@ -64,7 +64,9 @@ function unknownSelection(pod: SelectedPod, selectors: Selectors | undefined): S
   const owner = chain[0] ?? (end.kind === 'top' ? undefined : end.reference);
   if (owner === undefined) return undefined;
   if (owner.group === 'batch') return hasGeneratedSelector(owner, labels) ? undefined : { kind: 'unread', by: owner };
-  if (chain.length > 0) return undefined;
+  // Only the metadata of a Deployment's ReplicaSets is watched.
+  const lacksDeployment = chain.length === 1 && end.kind === 'missing' && end.reference.kind === 'Deployment';
+  if (chain.length > 0) return lacksDeployment ? { kind: 'uncached', by: end.reference } : undefined;
   const isBuiltIn = owner.group === 'apps' || owner.group === '';
   if (!isBuiltIn && selectors?.kinds?.().includes(`${owner.group}/${owner.kind}`) !== true)
     return { kind: 'unread', by: owner };
@@ -81,7 +83,7 @@ export const jobUidKeys: readonly string[] = ['batch.kubernetes.io/controller-ui
 
 /** The first pods of a roll-out can arrive before their ReplicaSet. Its name shows the workload, which is older. */
 function uncachedSelection(
-  { namespace, labels = {} }: SelectedPod,
+  { namespace, labels = {}, owners }: SelectedPod,
   owner: OwnerReference,
   selectors: Selectors | undefined,
 ): Selection | undefined {
@@ -90,7 +92,8 @@ function uncachedSelection(
   const key = `${namespace}/ReplicaSet/${name}`;
   for (const record of selectors?.owners() ?? [])
     if (record.namespace === namespace && selectingKeys(record).includes(key)) return { kind: 'selects', by: owner };
-  return undefined;
+  // The workload can be missing too, and would lose pods for as long as the copies are behind.
+  return owners().isBehind === true ? { kind: 'uncached', by: owner } : undefined;
 }
 
 /**
