@@ -3,7 +3,7 @@ import { injectorsOf } from '../../../core/admission/injectors/index.ts';
 import { type IndexedObject, PodIndex, Vacancies } from '../../../core/progress/moves/index.ts';
 import { activeHolds, type Hold, holdName, isActive } from '../../../core/rollout/hold/index.ts';
 import { notEnded } from '../../../core/workload/index.ts';
-import type { Cluster, Sink } from '../../../ports/cluster.ts';
+import type { Cluster, Follower, Sink } from '../../../ports/cluster.ts';
 import { CrashedBridges } from './crashed-bridges.ts';
 
 export interface Caches {
@@ -26,10 +26,12 @@ const resources = {
 };
 
 export function startCaches({ follow }: Pick<Cluster, 'follow'>, clock: () => number): Caches {
-  const [pods, vacancies, bridges] = [new PodIndex(), new Vacancies(clock), new CrashedBridges()];
+  const [pods, vacancies] = [new PodIndex(), new Vacancies(clock)];
+  const bridges = new CrashedBridges(() => ofPods.isBehind());
+  const ofPods: Follower = follow(resources.pods, 'metadata', toAll([pods, vacancies, bridges]));
   const [holds, injectors] = [copyOf(validHolds), copyOf((configuration) => injectorsOf([configuration]))];
   const followers = [
-    follow(resources.pods, 'metadata', toAll([pods, vacancies, bridges])),
+    ofPods,
     follow(resources.holds, 'objects', holds),
     follow(resources.webhooks, 'objects', injectors),
   ];

@@ -55,3 +55,18 @@ test('many changed pods of one namespace do not delay those of another', async (
   const cluster = clusterOf(...Array.from({ length: 20 }, () => podWith(ended)));
   assert.deepEqual([...(await bridges.read(cluster))], ['u']);
 });
+
+test('while the watch is behind, each crash is found without an event', async () => {
+  const bridges = new CrashedBridges(() => true);
+  const uids = Array.from({ length: 50 }, (_, i) => `u${i}`);
+  for (const uid of uids) bridges.put({ metadata: { ...metadata, namespace: uid, uid } });
+  const readThreeTimes = async (state: object) => {
+    const send = async ({ path }: { readonly path: string }) => {
+      const pod = podWith(state);
+      return { status: 200, body: { ...pod, metadata: { ...pod.metadata, uid: path.split('/')[4] } } };
+    };
+    const read = () => bridges.read({ send, follow: () => assert.fail() });
+    return (await read().then(read).then(read)).size;
+  };
+  assert.deepEqual([await readThreeTimes({ running: {} }), await readThreeTimes(ended)], [0, 50]);
+});

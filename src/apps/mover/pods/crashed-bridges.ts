@@ -1,4 +1,5 @@
 // Finds pods that no proxy serves, because their bridge has crashed. The watch reports each change of a pod, but only its metadata.
+// A tenant can delay that watch. While it is behind, all pods with a bridge are read in turn.
 import type { IndexedObject } from '../../../core/progress/moves/index.ts';
 import { hasLostBridge, type Pod } from '../../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../../core/std/errors.ts';
@@ -13,22 +14,29 @@ const readsAtOnce = 20;
 type ChangedPod = Pick<IndexedObject['metadata'], 'uid' | 'namespace' | 'name'>;
 
 export class CrashedBridges {
-  /** The pods with a bridge that have changed since they were read, by uid. */
+  /** The pods with a bridge, by uid. */
+  readonly #all = new Map<string, ChangedPod>();
+  /** Those that may have changed since they were read. */
   readonly #changed = new Map<string, ChangedPod>();
   readonly #crashed = new Set<string>();
+  readonly #isBehind: () => boolean;
+
+  constructor(isBehind = () => false) {
+    this.#isBehind = isBehind;
+  }
 
   put({ metadata: { uid, namespace, name, annotations } }: IndexedObject): void {
-    if (annotations?.[moverKey] !== undefined) this.#changed.set(uid, { uid, namespace, name });
-    else this.remove(uid);
+    if (annotations?.[moverKey] === undefined) return this.remove(uid);
+    for (const each of [this.#all, this.#changed]) each.set(uid, { uid, namespace, name });
   }
 
   remove(uid: string): void {
-    this.#changed.delete(uid);
-    this.#crashed.delete(uid);
+    for (const each of [this.#all, this.#changed, this.#crashed]) each.delete(uid);
   }
 
   /** Returns the uids of the pods. */
   async read(cluster: Cluster): Promise<ReadonlySet<string>> {
+    if (this.#isBehind()) for (const [uid, pod] of this.#all) this.#changed.set(uid, pod);
     // Namespaces take turns, because a tenant can annotate and change any number of its pods.
     const reads = inTurns(this.#changed.values(), ({ namespace }) => namespace)
       .slice(0, readsAtOnce)
