@@ -284,8 +284,8 @@ const pauses = (count: number, ms: number, everyMs: number) =>
 for (const [what, inputs, nowMs, expected] of [
   ['a watch without pauses', [], 1000, false],
   ['a short pause in each second', pauses(100, 40, 1000), 100_000, false],
-  ['a flood of large events', pauses(100, 400, 600), 61_000, true],
-  ['a flood that has ended 15 seconds ago', pauses(100, 400, 600), 76_000, false],
+  ['a flood of large events', pauses(7, 400, 600), 5000, true],
+  ['a flood that has ended 15 seconds ago', pauses(7, 400, 600), 20_000, false],
   ['a failed watch', [[1000, { kind: 'failed' }]], 1100, true],
 ] as const)
   test(`after ${what}, the copy is ${expected ? 'behind' : 'current'}`, () => {
@@ -301,3 +301,15 @@ test('the delay does not grow after watches that have delivered events', () => {
   ]);
   assert.equal(run([[0, start], [10, page('0', [])], ...cutWatches]).state.failures, 1);
 });
+
+for (const [what, listMs, inputs, expected] of [
+  ['a flood of seven seconds', 10, pauses(12, 400, 600), ['abort', 'list 500']],
+  ['a flood of four seconds', 10, pauses(7, 400, 600), []],
+  ['a flood of seven seconds, if a list takes two', 2000, pauses(12, 400, 600), []],
+  ['a short pause in each second', 10, pauses(100, 40, 1000), []],
+] as const)
+  test(`${what} leads to ${expected.length === 0 ? 'no' : 'a'} new list`, () => {
+    const later = inputs.map(([atMs, input]) => [listMs + atMs, input] as const);
+    const { effects } = run([[0, start], [listMs, page('1', [])], ...later]);
+    assert.deepEqual(effects.slice(3), expected);
+  });

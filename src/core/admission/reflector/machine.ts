@@ -13,11 +13,13 @@
 // difference is an event that the server did not send. If the check fails, the next watch starts as usual.
 // After a restore of etcd the version can be in the future. Then watches are silent, so a check follows, and its 504 leads to a new list.
 //
+// A watch that stays behind is replaced by a new list (`lag.ts`).
+//
 // A page that is too long or times out is requested again at once with fewer objects. Later pages grow again.
 //
 //    stop leads from every state to stopped, which ignores all inputs.
 import type { Prng } from '../../std/prng.ts';
-import { afterPause } from './lag.ts';
+import { afterList, afterPause, type Lag, noLag, shouldSkipEvents } from './lag.ts';
 import { grownLimit, shrunkLimit } from './page-bytes.ts';
 
 export interface Policy {
@@ -118,8 +120,9 @@ export interface State {
   readonly page: { readonly limit: number; readonly continue?: string } | undefined;
   /** When the next check is due. */
   readonly checkAtMs: number;
-  /** See `afterPause`. */
-  readonly calmAtMs: number;
+  /** When the first page of the last list was requested. */
+  readonly listBeganMs: number;
+  readonly lag: Lag;
 }
 
 export interface Context {
@@ -144,7 +147,8 @@ export function initialState(nowMs: number): State {
     hasBookmarks: false,
     page: undefined,
     checkAtMs: Number.POSITIVE_INFINITY,
-    calmAtMs: nowMs,
+    listBeganMs: nowMs,
+    lag: noLag,
   };
 }
 
@@ -169,7 +173,8 @@ export function transition(state: State, input: Input, context: Context): Step {
 function request(state: State, context: Context): Step {
   if (state.version !== undefined && context.nowMs < state.checkAtMs) return watch(state, state.version, context);
   const { limit = context.policy.pageSize } = state.page ?? {};
-  return list({ ...state, listed: new Set(), checkAtMs: nextCheckMs(context) }, context, { limit });
+  const begun = { ...state, listed: new Set<string>(), listBeganMs: context.nowMs, checkAtMs: nextCheckMs(context) };
+  return list(begun, context, { limit });
 }
 
 function nextCheckMs({ policy, prng, nowMs }: Context): number {
@@ -245,7 +250,8 @@ function finishList(state: State, version: string, context: Context): Step {
   for (const key of deleted) state.known.delete(key);
   const removals = deleted.map((key): Effect => ({ kind: 'remove', key }));
   const synced: readonly Effect[] = state.synced ? [] : [{ kind: 'synced' }];
-  const [next, effects] = watch({ ...state, listed: new Set(), page: undefined, synced: true }, version, context);
+  const lag = afterList(state.lag, { beganMs: state.listBeganMs, nowMs: context.nowMs });
+  const [next, effects] = watch({ ...state, listed: new Set(), page: undefined, synced: true, lag }, version, context);
   return [next, [...removals, ...missed(state, removals), ...synced, ...effects]];
 }
 
@@ -260,7 +266,7 @@ function whileWatching(state: State, input: Input, context: Context): Step {
     case 'bookmark':
       return takeBookmark(state, input.version, context);
     case 'paused':
-      return [{ ...state, calmAtMs: afterPause(state.calmAtMs, input.ms, context.nowMs) }, []];
+      return takePause(state, input.ms, context);
     case 'closed':
     case 'failed':
       return endWatch(state, input, context);
@@ -273,6 +279,13 @@ function whileWatching(state: State, input: Input, context: Context): Step {
 
 function receive(state: State, version: string, { nowMs }: Context, ...effects: readonly Effect[]): Step {
   return [{ ...state, version, lastMessageMs: nowMs }, effects];
+}
+
+function takePause(state: State, pauseMs: number, context: Context): Step {
+  const next = { ...state, lag: afterPause(state.lag, pauseMs, context.nowMs) };
+  return shouldSkipEvents(next.lag, context.nowMs)
+    ? cancel(request({ ...next, version: undefined }, context))
+    : [next, []];
 }
 
 /** After the first bookmark of a watch, silence for `silenceMs` ends it, so the timer is set again. */
