@@ -86,7 +86,7 @@ export function startCaches(options: Options): Caches {
   const standalone = startStandalone({ index, cluster, log, changed });
   const follow = (resource: Resource, what: 'metadata' | 'objects', sink: Sink): void =>
     void followings.set(keyOf(resource), cluster.follow(resource, what, sink));
-  const lag = ownerLag(followings);
+  const { mayLackServices, ...lag } = ownerLag(followings, options.nowMs);
   const followOwners = (type: WatchedType): void => {
     lag.add(type);
     follow(type, type.what, ownerSink(type, { index, standalone, changed }));
@@ -123,7 +123,7 @@ export function startCaches(options: Options): Caches {
       return lag.mark(index.ownersOf(controller, firstSeen.of({ namespace, remembers: isReal })));
     },
     holds,
-    selectors: { owners: index.selecting, servicesIn: services.inNamespace, kinds: kinds.synced },
+    selectors: { owners: index.selecting, servicesIn: services.inNamespace, kinds: kinds.synced, mayLackServices },
     followKinds: kinds.set,
     tableFacts: () => (isComplete() ? { ...meshFacts(), holds, ...selections() } : undefined),
     version: () =>

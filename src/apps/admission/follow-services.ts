@@ -5,6 +5,8 @@ import { revisionKey } from '../../core/workload/index.ts';
 import type { Follow } from './follow-mesh.ts';
 import { LimitedCopies } from './limited-copies.ts';
 
+export const serviceResource = { group: '', version: 'v1', plural: 'services' };
+
 export interface FollowedServices {
   readonly all: () => readonly SelectingService[];
   readonly inNamespace: (namespace: string) => readonly SelectingService[];
@@ -19,7 +21,7 @@ export function followServices(follow: Follow, changed: () => void): FollowedSer
     byNamespace = undefined;
     changed();
   };
-  follow({ group: '', version: 'v1', plural: 'services' }, 'objects', {
+  follow(serviceResource, 'objects', {
     put: (object) => set(textAt(objectAt(asObject(object), 'metadata'), 'uid') ?? '', selectingService(object)),
     remove: (uid) => set(uid),
   });

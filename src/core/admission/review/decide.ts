@@ -135,7 +135,7 @@ function setLabel(pod: NewPod, context: Context, revision: string, why: Why): Ve
   const lacksSidecar = pod.isInjected?.() === false && pod.isInjected(revision);
   const selection = selectionOf(pod, context.selectors, lacksSidecar);
   if (selection !== undefined) {
-    const by = `${selection.by.kind}/${selection.by.name}`;
+    const by = selection.by === undefined ? 'a new Service' : `${selection.by.kind}/${selection.by.name}`;
     if (selection.kind === 'selects') return leave('selector', `label not changed: ${by} selects its pods by it`);
     // An owner is soon in the cache, so it can lose only a few pods. With the old label, these would have no sidecar.
     const needsSidecar = why.because === 'retired' || why.because === 'unserved';

@@ -9,7 +9,7 @@ test('matching a Service does not read all labels of the pod', () => {
     { namespace: 'shop', label: 'b', labels, owners: () => ({ chain: [], end: { kind: 'top' } }) },
     { owners: () => [], servicesIn: () => services },
   );
-  assert.equal(found?.by.name, 'b');
+  assert.equal(found?.by?.name, 'b');
 });
 
 for (const [own, kind] of [
@@ -46,4 +46,14 @@ for (const [what, chain, reference, isBehind, expected] of [
     const owners = () => ({ chain, end: { kind: 'missing', reference }, isBehind }) as const;
     const pod = { namespace: 'shop', label: 'a', labels: { 'pod-template-hash': '5d8f' }, owners };
     assert.equal(selectionOf(pod, { owners: () => [], servicesIn: () => [] })?.kind, expected);
+  });
+
+for (const [what, createdMs, expected] of [
+  ['a new workload may have an unknown Service', 2, 'uncached'],
+  ['an old workload has no unknown Service', 0, undefined],
+] as const)
+  test(`while the copy of Services is behind, ${what}`, () => {
+    const owners = () => ({ chain: [{ ...replicaSet, createdMs }], end: { kind: 'top' } }) as const;
+    const selectors = { owners: () => [], servicesIn: () => [], mayLackServices: (ms: number) => ms > 1 };
+    assert.equal(selectionOf({ namespace: 'shop', label: 'a', owners }, selectors)?.kind, expected);
   });

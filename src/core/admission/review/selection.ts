@@ -17,6 +17,8 @@ export interface SelectingService {
 export interface Selectors {
   readonly owners: () => Iterable<OwnerRecord>;
   readonly servicesIn: (namespace: string) => Iterable<SelectingService>;
+  /** Whether Services that were created at this time can be missing, because their copy is behind. */
+  readonly mayLackServices?: (createdMs: number) => boolean;
   /** The custom kinds whose objects have been listed, as group/Kind. The server may lack the rights for others of fairway.yml. */
   readonly kinds?: () => readonly string[];
 }
@@ -33,7 +35,8 @@ export interface SelectedPod {
 export interface Selection {
   /** `unread`: Krispr does not read the selector of this owner. `uncached`: it has not read it yet. */
   readonly kind: 'selects' | 'unread' | 'uncached';
-  readonly by: { readonly kind: string; readonly name: string };
+  /** Undefined: a Service that is not known yet. */
+  readonly by?: { readonly kind: string; readonly name: string };
 }
 
 /**
@@ -55,7 +58,11 @@ export function selectionOf(
     if (match === 'certain' || (match === 'possible' && !lacksSidecar))
       return { kind: 'selects', by: { kind: 'Service', name } };
   }
-  return unknownSelection(pod, selectors);
+  // A Service is usually created together with its workload.
+  const createdMs = pod.owners().chain.at(-1)?.createdMs ?? Number.POSITIVE_INFINITY;
+  return (
+    unknownSelection(pod, selectors) ?? (selectors?.mayLackServices?.(createdMs) ? { kind: 'uncached' } : undefined)
+  );
 }
 
 /** Undefined if the selector of the pod's owner is known. */
