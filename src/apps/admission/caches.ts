@@ -11,6 +11,7 @@ import {
   type Selectors,
   type Served,
   selectingKeys,
+  unknownOwners,
 } from '../../core/admission/review/index.ts';
 import { meshResource } from '../../core/progress/index.ts';
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
@@ -19,6 +20,7 @@ import { maySelectByRevision, type WatchedType, watchedTypes } from '../../core/
 import type { Labels } from '../../core/workload/index.ts';
 import type { Cluster, Follower, Resource, Sink } from '../../ports/cluster.ts';
 import type { Log } from '../../ports/log.ts';
+import { cacheLag } from './cache-lag.ts';
 import { measureCaches } from './cache-metrics.ts';
 import { type FirstSeenStore, startFirstSeen } from './first-seen.ts';
 import { followFailedMoves } from './follow-failed-moves.ts';
@@ -29,7 +31,6 @@ import { type Follow, type FollowedInjectors, followConfigurations, followLabels
 import { followPods, followStartingPods, podWatches } from './follow-pods.ts';
 import { followServices } from './follow-services.ts';
 import type { Metrics } from './metrics.ts';
-import { ownerLag, unknownOwners } from './owner-facts.ts';
 import { ownerSink } from './owner-sink.ts';
 import { startStandalone } from './standalone.ts';
 
@@ -86,7 +87,7 @@ export function startCaches(options: Options): Caches {
   const standalone = startStandalone({ index, cluster, log, changed });
   const follow = (resource: Resource, what: 'metadata' | 'objects', sink: Sink): void =>
     void followings.set(keyOf(resource), cluster.follow(resource, what, sink));
-  const { mayLackServices, ...lag } = ownerLag(followings, options.nowMs);
+  const { mayLackServices, ...lag } = cacheLag(followings, options.nowMs);
   const followOwners = (type: WatchedType): void => {
     lag.add(type);
     follow(type, type.what, ownerSink(type, { index, standalone, changed }));

@@ -75,7 +75,7 @@ function caches(registers: Registry[]) {
     ),
     cacheBehind: byResource(
       'fairway_admission_cache_behind',
-      '1 while the watch of a resource is down or cannot keep up.',
+      '1 while a resource is listed, or its watch is down or too slow.',
     ),
     cacheMissed: new Counter({
       registers,

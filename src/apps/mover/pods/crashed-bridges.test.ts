@@ -70,3 +70,13 @@ test('while the watch is behind, each crash is found without an event', async ()
   };
   assert.deepEqual([await readThreeTimes({ running: {} }), await readThreeTimes(ended)], [0, 50]);
 });
+
+test('a pod that has changed does not wait for the others while the watch is behind', async () => {
+  const bridges = new CrashedBridges(() => true);
+  const send = async () => ({ status: 200, body: podWith(ended) });
+  const read = () => bridges.read({ send, follow: () => assert.fail() });
+  for (let i = 0; i < 100; i++) bridges.put({ metadata: { ...metadata, uid: `other-${i}` } });
+  for (let i = 0; i < 5; i++) await read();
+  bridges.put({ metadata });
+  assert.deepEqual([...(await read())], ['u']);
+});

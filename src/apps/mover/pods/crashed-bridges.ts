@@ -11,13 +11,13 @@ import { sendTo } from '../pod-client.ts';
 /** Further pods wait for the next call. */
 const readsAtOnce = 20;
 
-type ChangedPod = Pick<IndexedObject['metadata'], 'uid' | 'namespace' | 'name'>;
+type BridgedPod = Pick<IndexedObject['metadata'], 'uid' | 'namespace' | 'name'>;
 
 export class CrashedBridges {
   /** The pods with a bridge, by uid. */
-  readonly #all = new Map<string, ChangedPod>();
-  /** Those that may have changed since they were read. */
-  readonly #changed = new Map<string, ChangedPod>();
+  readonly #all = new Map<string, BridgedPod>();
+  /** Those that have changed since they were read. */
+  readonly #changed = new Map<string, BridgedPod>();
   readonly #crashed = new Set<string>();
   readonly #isBehind: () => boolean;
 
@@ -36,24 +36,31 @@ export class CrashedBridges {
 
   /** Returns the uids of the pods. */
   async read(cluster: Cluster): Promise<ReadonlySet<string>> {
-    if (this.#isBehind()) for (const [uid, pod] of this.#all) this.#changed.set(uid, pod);
-    // Namespaces take turns, because a tenant can annotate and change any number of its pods.
-    const reads = inTurns(this.#changed.values(), ({ namespace }) => namespace)
-      .slice(0, readsAtOnce)
-      .map(async (changed) => {
-        const { uid, namespace, name } = changed;
-        const path = `/api/v1/namespaces/${namespace}/pods/${name}`;
-        this.#changed.delete(uid);
-        try {
-          const pod = await sendTo<Pod>(cluster, { method: 'GET', path });
-          if (pod?.metadata.uid === uid && hasLostBridge(pod)) this.#crashed.add(uid);
-          else this.#crashed.delete(uid);
-        } catch (error) {
-          // Without the right to read the pod, the mover cannot move it either.
-          if (error instanceof TransientError) this.#changed.set(uid, changed);
-        }
-      });
-    await Promise.all(reads);
+    const changed = firstInTurn(this.#changed);
+    const others = this.#isBehind() ? firstInTurn(this.#all).filter(({ uid }) => !this.#changed.has(uid)) : [];
+    await Promise.all([...changed, ...others].map((pod) => this.#read(cluster, pod)));
     return this.#crashed;
   }
+
+  async #read(cluster: Cluster, known: BridgedPod): Promise<void> {
+    const { uid, namespace, name } = known;
+    const path = `/api/v1/namespaces/${namespace}/pods/${name}`;
+    this.#changed.delete(uid);
+    // It goes to the end of the queue.
+    this.#all.delete(uid);
+    this.#all.set(uid, known);
+    try {
+      const pod = await sendTo<Pod>(cluster, { method: 'GET', path });
+      if (pod?.metadata.uid === uid && hasLostBridge(pod)) this.#crashed.add(uid);
+      else this.#crashed.delete(uid);
+    } catch (error) {
+      // Without the right to read the pod, the mover cannot move it either.
+      if (error instanceof TransientError && this.#all.has(uid)) this.#changed.set(uid, known);
+    }
+  }
+}
+
+/** Namespaces take turns, because a tenant can annotate and change any number of its pods. */
+function firstInTurn(pods: ReadonlyMap<string, BridgedPod>): readonly BridgedPod[] {
+  return inTurns(pods.values(), ({ namespace }) => namespace).slice(0, readsAtOnce);
 }

@@ -1,12 +1,12 @@
 // Public API of reflector: the state machine of a list and watch.
 
-export { isBehind } from './lag.ts';
 export {
   defaultPolicy,
   type Effect,
   type Input,
   type Item,
   initialState,
+  isBehind,
   type Policy,
   type State,
   transition,

@@ -11,11 +11,15 @@ export interface Lag {
 
 export const noLag: Lag = { calmAtMs: 0, sinceMs: 0, listMs: 0 };
 
-/** A pause is remembered ten times as long as it lasts. So a watch that pauses for less than a tenth of the time keeps up. */
-const memoryFactor = 10;
+/**
+ * A pause is remembered three times as long as it lasts, so pauses add up only if they take more than a third of the time. A watch that
+ * cannot keep up pauses for up to two thirds. Bursts of ordinary events cause pauses too, but fewer.
+ */
+const memoryFactor = 3;
 /** One second of pauses, for example in the drain of a node, delays events too little to count. */
 const toleratedMs = memoryFactor * 1000;
-const longestMemoryMs = 2 * toleratedMs;
+/** A flood still counts during a list and after it. */
+const longestMemoryMs = toleratedMs + 10_000;
 
 export function afterPause({ calmAtMs, sinceMs, listMs }: Lag, pauseMs: number, nowMs: number): Lag {
   const laterMs = Math.max(calmAtMs, nowMs) + memoryFactor * pauseMs;
@@ -26,9 +30,8 @@ export function afterList({ calmAtMs }: Lag, { beganMs, nowMs }: Readonly<Record
   return { calmAtMs, sinceMs: nowMs, listMs: nowMs - beganMs };
 }
 
-/** Also true while no watch runs, such as during a list or after a failure. */
-export function isBehind({ at, lag }: { readonly at: string; readonly lag: Lag }, nowMs: number): boolean {
-  return at !== 'watching' || lag.calmAtMs - nowMs > toleratedMs;
+export function keepsPausing({ calmAtMs }: Lag, nowMs: number): boolean {
+  return calmAtMs - nowMs > toleratedMs;
 }
 
 /** Lists take at most a sixth of the time, so that a tenant cannot use them to load the API server. */
@@ -37,7 +40,5 @@ const shortestGapMs = 5000;
 
 /** Whether a new list should replace the waiting events. It has each object once, however often that has changed. */
 export function shouldSkipEvents(lag: Lag, nowMs: number): boolean {
-  return (
-    isBehind({ at: 'watching', lag }, nowMs) && nowMs - lag.sinceMs > Math.max(shortestGapMs, listFactor * lag.listMs)
-  );
+  return keepsPausing(lag, nowMs) && nowMs - lag.sinceMs > Math.max(shortestGapMs, listFactor * lag.listMs);
 }

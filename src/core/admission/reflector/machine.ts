@@ -19,7 +19,7 @@
 //
 //    stop leads from every state to stopped, which ignores all inputs.
 import type { Prng } from '../../std/prng.ts';
-import { afterList, afterPause, type Lag, noLag, shouldSkipEvents } from './lag.ts';
+import { afterList, afterPause, keepsPausing, type Lag, noLag, shouldSkipEvents } from './lag.ts';
 import { grownLimit, shrunkLimit } from './page-bytes.ts';
 
 export interface Policy {
@@ -150,6 +150,11 @@ export function initialState(nowMs: number): State {
     listBeganMs: nowMs,
     lag: noLag,
   };
+}
+
+/** Whether the copy may be old: its watch cannot keep up, or no watch runs, as during a list or a check. */
+export function isBehind({ at, lag }: State, nowMs: number): boolean {
+  return at !== 'watching' || keepsPausing(lag, nowMs);
 }
 
 /** Accepts every input in every state; one that does not fit the state changes nothing. */

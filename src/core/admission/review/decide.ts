@@ -135,15 +135,17 @@ function setLabel(pod: NewPod, context: Context, revision: string, why: Why): Ve
   const lacksSidecar = pod.isInjected?.() === false && pod.isInjected(revision);
   const selection = selectionOf(pod, context.selectors, lacksSidecar);
   if (selection !== undefined) {
-    const by = selection.by === undefined ? 'a new Service' : `${selection.by.kind}/${selection.by.name}`;
+    const by = selection.by && `${selection.by.kind}/${selection.by.name}`;
     if (selection.kind === 'selects') return leave('selector', `label not changed: ${by} selects its pods by it`);
-    // An owner is soon in the cache, so it can lose only a few pods. With the old label, these would have no sidecar.
+    // An uncached selector can lose pods only until it arrives. With the old label, all pods would have no sidecar.
     const needsSidecar = why.because === 'retired' || why.because === 'unserved';
-    if (selection.kind === 'unread' || !needsSidecar)
-      return leave('owner-unknown', `label not changed: the selector of ${by} is not known, and may contain it`);
+    const reason = by === undefined ? servicesBehind : `the selector of ${by} is not known, and may contain it`;
+    if (selection.kind === 'unread' || !needsSidecar) return leave('owner-unknown', `label not changed: ${reason}`);
   }
   return avoidHarm(pod, context, revision) ?? labelVerdict(pod, context, revision, why);
 }
+
+const servicesBehind = 'the copy of Services is behind, and a new Service may select by it';
 
 type Why = { readonly because: LabelReason; readonly note?: string };
 

@@ -24,6 +24,11 @@ export interface OwnerFacts {
   readonly isBehind?: boolean;
 }
 
+/** The facts while the cache is not complete. */
+export function unknownOwners(controller: OwnerReference | undefined): OwnerFacts {
+  return { chain: [], end: controller === undefined ? { kind: 'top' } : { kind: 'missing', reference: controller } };
+}
+
 /** Why the chain ends. */
 export type ChainEnd =
   /** The last of the chain has no controller; with an empty chain: the pod has none. */

@@ -1,7 +1,7 @@
 // Public API of review: Krispr's decisions about new pods.
 
 export { isServed } from './decide.ts';
-export { lastDeploy, type OwnerFacts } from './deploy-age.ts';
+export { lastDeploy, type OwnerFacts, unknownOwners } from './deploy-age.ts';
 export { type Answer, readReview, writeReview } from './envelope.ts';
 export { FailingProxies, type ProxyFailure, proxyFailure, startingPods } from './failing-proxies.ts';
 export type { FailedMove } from './harm.ts';

@@ -1,5 +1,5 @@
 // What selects a new pod by its revision label, and would lose the pod with another label. An owner would then create pods without end, and a
-// Service would lose its endpoints. `../install/policy.ts` has these rules as expressions, except `lacksSidecar`.
+// Service would lose its endpoints. `../install/policy.ts` has these rules as expressions, except `lacksSidecar` and those for copies that are behind.
 import { cutText } from '../../std/cut-text.ts';
 import { asObject, textAt } from '../../std/json.ts';
 import { type Labels, nameWithoutHash, revisionKey, serviceMatch, textMap } from '../../workload/index.ts';
