@@ -139,6 +139,16 @@ for (const [name, revision, pod, expected] of held)
     );
   });
 
+for (const [what, label, expected] of [
+  ['served', '1-23-4', 'leave owner-unknown !'],
+  ['retired', '1-20-0', 'label held 1-25-2 !'],
+  ['unserved', '1-19-0', 'label held 1-25-2 !'],
+] as const)
+  test(`in a hold, a pod with an unknown owner and a label that is ${what}: ${expected}`, () => {
+    const pod = { ...current, label, owners: () => unknownOwner };
+    assert.equal(summary(decide(pod, { rules, served, holds: holdsOn('1-25-2'), nowMs: now })), expected);
+  });
+
 test('a hold keeps a served label if the agent would not start', () => {
   const context = { rules, served, holds: holdsOn('1-25-2'), nowMs: now };
   const labelled = (label: string) => summary(decide({ ...current, label, breaksWith: () => 'it exits' }, context));

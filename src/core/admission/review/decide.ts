@@ -138,7 +138,7 @@ function setLabel(pod: NewPod, context: Context, revision: string, why: Why): Ve
     const by = selection.by && `${selection.by.kind}/${selection.by.name}`;
     if (selection.kind === 'selects') return leave('selector', `label not changed: ${by} selects its pods by it`);
     // An uncached selector can lose pods only until it arrives. With the old label, all pods would have no sidecar.
-    const needsSidecar = why.because === 'retired' || why.because === 'unserved';
+    const needsSidecar = label !== undefined && !isServed(label, context);
     const reason = by === undefined ? servicesBehind : `the selector of ${by} is not known, and may contain it`;
     if (selection.kind === 'unread' || !needsSidecar) return leave('owner-unknown', `label not changed: ${reason}`);
   }
