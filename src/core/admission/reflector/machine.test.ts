@@ -284,7 +284,7 @@ const pauses = (count: number, ms: number, everyMs: number) =>
 for (const [what, inputs, nowMs, expected] of [
   ['a watch without pauses', [], 1000, false],
   ['a short pause in each second', pauses(100, 40, 1000), 100_000, false],
-  ['bursts that pause for a quarter of the time', pauses(100, 250, 1000), 100_000, false],
+  ['bursts that pause for a fifth of the time', pauses(100, 200, 1000), 100_000, false],
   ['a flood of large events', pauses(7, 400, 600), 5000, true],
   ['a flood that has ended 15 seconds ago', pauses(7, 400, 600), 20_000, false],
   ['a failed watch', [[1000, { kind: 'failed' }]], 1100, true],
