@@ -50,7 +50,7 @@ export function lastDeploy(facts: OwnerFacts, nowMs: number): LastDeploy {
   if (end.kind === 'missing') return { kind: 'unknown', reference: end.reference };
   const top = chain.at(-1);
   if (facts.isBehind === true && top !== undefined) return { kind: 'unknown', reference: top };
-  const known = top === undefined ? [] : [deployOf(top, facts.newestRolloutMs, nowMs)];
+  const known = top === undefined ? [] : [deployOf(top, facts.newestRolloutMs, nowMs), ...copiedStamp(chain, nowMs)];
   if (end.kind === 'unwatched') return newest([...known, { kind: 'at', atMs: end.firstSeenMs, by: 'first-sight' }]);
   return newest(known.length > 0 ? known : [{ kind: 'at', atMs: nowMs, by: 'bare-pod' }]);
 }
@@ -72,6 +72,15 @@ function deployOf(top: OwnerRecord, newestRolloutMs: number | undefined, nowMs: 
   if (agesBySpec(top) && top.specWrittenMs !== undefined)
     return { kind: 'at', atMs: top.specWrittenMs, by: 'spec-written' };
   return created;
+}
+
+/**
+ * A Deployment's controller copies the stamp to the ReplicaSet, whose watch can be ahead of that of Deployments. The time of that write
+ * is not used, because scaling changes it.
+ */
+function copiedStamp([first, second]: readonly OwnerRecord[], nowMs: number): readonly Known[] {
+  const atMs = second?.kind === 'Deployment' ? first?.stamp?.atMs : undefined;
+  return atMs === undefined || isStampAhead(atMs, nowMs) ? [] : [{ kind: 'at', atMs, by: 'stamp' }];
 }
 
 /** Built-in kinds whose roll-outs create objects, or whose template is immutable. Scaling them also writes their spec, so that is not a deploy. */
