@@ -230,8 +230,8 @@ check_links "$ROLLOUTS" "$folder/fairway.yml" "${ROLLOUTS%.y*ml}.lock" ${manifes
 [ -z "${CONFIG:-}" ] || check_links "$CONFIG"
 # Fairway also reads these files in the folders above the manifests.
 while IFS= read -r -d '' ignore; do check_links "$ignore"; done < <(find . -iname .fairwayignore -type l -print0 2>/dev/null)
-# fairway.yml names the files of clusters, which can be anywhere below its folder. In YAML, only a backslash can hide the word.
-if [ -n "${CLUSTER:-}" ] || grep -qs 'clusters\|\\' "$folder/fairway.yml"; then check_links "$folder"; fi
+# fairway.yml names the files of clusters, which can be anywhere below its folder.
+if [ -n "${CLUSTER:-}" ] || [ -e "$folder/fairway.yml" ]; then check_links "$folder"; fi
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

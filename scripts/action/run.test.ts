@@ -267,6 +267,12 @@ test('action: a .fairwayignore above the manifests must not link out of the repo
   assert.match(stdout, /::error .*fairwayignore is a link to a file outside of the repository/);
 });
 
+test('action: the links below fairway.yml are checked, however it spells its keys', () => {
+  const files = { 'fairway.yml': '!!binary "Y2x1c3RlcnM=": {eu: {rollouts: link.yaml}}\n' };
+  const { stdout } = run('production: {1-25-2: 100}\n', { link: '.git/config', files });
+  assert.match(stdout, /::error .*link\.yaml is a link to a file outside of the repository/);
+});
+
 test('action: links behind a link to a folder are checked, and a cycle of links ends', () => {
   const rules = 'production: {1-25-2: 100}\n';
   const files = {

@@ -76,3 +76,13 @@ test('an alias stands for the last anchor of its name, also among many aliases',
   const texts = root?.kind === 'list' ? root.items.map((item) => item.kind === 'scalar' && item.text) : [];
   assert.deepEqual([...texts.slice(0, 4), texts.length], ['a', 'a', 'b', 'b', 20_003]);
 });
+
+for (const [yaml, expected] of [
+  ['!!binary "YQ=="', 'YQ=='],
+  ['"a\\tb"', 'a\tb'],
+  ['>\n a\n b\n', 'a b\n'],
+] as const)
+  test(`the scalar ${JSON.stringify(yaml)} has the text ${JSON.stringify(expected)}`, () => {
+    const { root } = readSpecFile(yaml);
+    assert.equal(root?.kind === 'scalar' && root.text, expected);
+  });

@@ -127,7 +127,8 @@ function convertNew(reading: Reading, node: Node): SpecNode {
 function convertScalar(node: Node, at: Place): ScalarNode {
   if (!isScalar(node)) return { kind: 'scalar', text: '', quoted: false, at };
   const quoted = node.type !== undefined && node.type !== 'PLAIN';
-  return { kind: 'scalar', text: quoted ? String(node.value) : (node.source ?? ''), quoted, at };
+  // Not the value, because a tag such as !!binary would hide the text from the reviewers of the file.
+  return { kind: 'scalar', text: node.source ?? '', quoted, at };
 }
 
 function convertAlias(reading: Reading, node: Alias): SpecNode {
