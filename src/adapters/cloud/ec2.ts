@@ -17,7 +17,7 @@ const timeouts = { connectionTimeout: 5000, requestTimeout: 30_000, throwOnReque
  * @param options.listMs limits all pages together, because `requestTimeout` ends with the headers of an answer
  */
 export function ec2Cloud(region: string, { env = {}, pageSize = 1000, listMs = 300_000 } = {}): Cloud {
-  const requestHandler = { ...timeouts, httpsAgent: httpsAgent(env, { idleMs: timeouts.requestTimeout }) };
+  const requestHandler = { ...timeouts, httpsAgent: httpsAgent(env) };
   // In the adaptive mode, the client sends fewer requests after EC2 has throttled one.
   const client = new EC2Client({ region, retryMode: 'adaptive', maxAttempts: 5, requestHandler });
   let readingTags = new Set<string | undefined>();

@@ -32,9 +32,6 @@ export function s3Store(address: URL, env: Io['env']): Store {
   };
 }
 
-/** By default, the SDK waits without a limit. So does Node for the tunnel of a proxy. */
-const idleMs = 60_000;
-
 function clientFor(env: Io['env']): S3Client {
   // Servers that are compatible with S3 have neither a host name per bucket nor all checksums.
   const forcePathStyle = (env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL']) !== undefined;
@@ -46,9 +43,9 @@ function clientFor(env: Io['env']): S3Client {
     requestChecksumCalculation: 'WHEN_REQUIRED',
     // The SDK ignores the options of agents for large uploads, so it gets the agents themselves.
     requestHandler: {
-      socketTimeout: idleMs,
+      socketTimeout: 60_000, // by default, the SDK waits without a limit
       httpAgent: new Agent({ keepAlive: true, proxyEnv: nodeProxyEnv(env) }),
-      httpsAgent: httpsAgent(env, { idleMs }),
+      httpsAgent: httpsAgent(env),
     },
   });
 }
