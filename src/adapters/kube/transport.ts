@@ -44,7 +44,7 @@ export interface TransportRequest extends ClusterRequest {
 export interface StreamListener {
   /** Called for each line with its parsed value. */
   readonly value: (value: unknown) => void;
-  /** Called if the next line is read only after this time (`watch-budget.ts`). */
+  /** Called after a pause of this length (`watch-budget.ts`) if further lines have waited for it. */
   readonly paused?: (ms: number) => void;
   /** Called once at the end, but not after an abort. */
   readonly end: (ended: StreamEnd) => void;
@@ -142,18 +142,12 @@ async function readStream(
       const retry = withoutUndefined({ retryAfterMs: retryAfter(response) });
       return end({ kind: 'failed', status: response.statusCode ?? 0, message, ...retry });
     }
-    await readLines(response, (line) => (signal.aborted ? 0 : deliver(line, listener, meter)));
+    const take = (line: string): number => (signal.aborted ? 0 : meter(() => listener.value(JSON.parse(line))));
+    await readLines(response, { take, delayed: listener.paused });
     end({ kind: 'closed' });
   } catch (cause) {
     end({ kind: 'failed', message: failure(cause).problem });
   }
-}
-
-/** Returns the pause before the next line. */
-function deliver(line: string, listener: StreamListener, meter: Meter): number {
-  const pauseMs = meter(() => listener.value(JSON.parse(line)));
-  if (pauseMs > 0) listener.paused?.(pauseMs);
-  return pauseMs;
 }
 
 function headersOf(

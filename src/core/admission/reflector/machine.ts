@@ -71,7 +71,7 @@ export type Input =
   | { readonly kind: 'changed'; readonly item: Item }
   | { readonly kind: 'deleted'; readonly item: Item }
   | { readonly kind: 'bookmark'; readonly version: string }
-  /** The client reads no events for this time, because they need too much processor time. */
+  /** Events have waited while the client paused for this time, because they need too much processor time. */
   | { readonly kind: 'paused'; readonly ms: number }
   /** The server ended the stream normally. */
   | { readonly kind: 'closed' }
