@@ -112,6 +112,7 @@ export function startCaches(options: Options): Caches {
   const hasOwners = (): boolean => isComplete() || (synced() && standalone.hasFailed());
   const selections = () => ({ selecting: index.selecting(), services: services.all(), kinds: kinds.synced() });
   const meshFacts = () => ({ namespaces: labels, served: mesh.served(), injectors: mesh.injectors() });
+  const ofOwners = { owners: index.selecting, hasWorkload: index.hasWorkload, kinds: kinds.synced };
   measureCaches(metrics, followings, () => index.size);
   return {
     ...(owners === 'all' && followHarms(follow, options.nowMs)),
@@ -124,7 +125,7 @@ export function startCaches(options: Options): Caches {
       return lag.mark(index.ownersOf(controller, firstSeen.of({ namespace, remembers: isReal })));
     },
     holds,
-    selectors: { owners: index.selecting, servicesIn: services.inNamespace, kinds: kinds.synced, mayLackServices },
+    selectors: { ...ofOwners, servicesIn: services.inNamespace, mayLackServices },
     followKinds: kinds.set,
     tableFacts: () => (isComplete() ? { ...meshFacts(), holds, ...selections() } : undefined),
     version: () =>

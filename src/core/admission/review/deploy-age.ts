@@ -20,7 +20,7 @@ export interface OwnerFacts {
   /** The newest creation among the ReplicaSets and ControllerRevisions of the topmost known owner. */
   readonly newestRolloutMs?: number;
   readonly end: ChainEnd;
-  /** The copy of one of these kinds is behind the cluster. A deploy can be missing, and a missing owner may not arrive soon. */
+  /** The copy of one of these kinds is behind the cluster. So a deploy can be missing. */
   readonly isBehind?: boolean;
 }
 

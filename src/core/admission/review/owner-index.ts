@@ -3,6 +3,7 @@
 import type { ChainEnd, OwnerFacts } from './deploy-age.ts';
 import type { OwnerRecord, OwnerReference } from './owner.ts';
 import { type PackedOwner, packOwner, unpackOwner } from './packed-owner.ts';
+import { selectingKeys } from './selection.ts';
 
 export interface OwnerKind {
   readonly group: string;
@@ -24,6 +25,8 @@ export interface OwnerIndex {
   ownersOf(controller: OwnerReference | undefined, firstSeenMs: (reference: OwnerReference) => number): OwnerFacts;
   /** The owners that select their pods by the revision label. */
   readonly selecting: () => Iterable<OwnerRecord>;
+  /** See `Selectors`. */
+  readonly hasWorkload: (key: string) => boolean;
   readonly size: number;
 }
 
@@ -45,6 +48,7 @@ export function ownerIndex(watched: readonly OwnerKind[]): OwnerIndex {
   const byUid = new Map<string, PackedOwner>();
   const selecting = new Map<string, OwnerRecord>();
   const rollouts = new Map<string, Rollouts>();
+  const workloads = new Map<string, number>();
 
   const get = (uid: string): OwnerRecord | undefined => {
     const packed = byUid.get(uid);
@@ -56,6 +60,7 @@ export function ownerIndex(watched: readonly OwnerKind[]): OwnerIndex {
     byUid.delete(uid);
     selecting.delete(uid);
     forgetRollout(rollouts, record);
+    countWorkload(workloads, record, -1);
   };
   return {
     watch: (kind) => void kinds.add(kindKey(kind)),
@@ -71,6 +76,7 @@ export function ownerIndex(watched: readonly OwnerKind[]): OwnerIndex {
       byUid.set(record.uid, packed);
       if (record.selectsRevision === true) selecting.set(record.uid, record);
       noteRollout(rollouts, record);
+      countWorkload(workloads, record, 1);
       return true;
     },
     get,
@@ -83,6 +89,7 @@ export function ownerIndex(watched: readonly OwnerKind[]): OwnerIndex {
       return newest === undefined ? { chain, end } : { chain, newestRolloutMs: newest, end };
     },
     selecting: () => selecting.values(),
+    hasWorkload: (key) => workloads.has(key),
     get size() {
       return byUid.size;
     },
@@ -135,6 +142,18 @@ function forgetRollout(rollouts: Map<string, Rollouts>, record: OwnerRecord): vo
   siblings.uids.splice(at, 1);
   siblings.createdMs.splice(at, 1);
   if (siblings.uids.length === 0) rollouts.delete(key);
+}
+
+/** Counts the records that show the selector of a workload's next ReplicaSet: a Deployment, or a ReplicaSet of another kind. */
+function countWorkload(counts: Map<string, number>, record: OwnerRecord, change: 1 | -1): void {
+  const { kind, controller } = record;
+  const isOfOtherKind = kind === 'ReplicaSet' && controller !== undefined && controller.kind !== 'Deployment';
+  if (kind !== 'Deployment' && !isOfOtherKind) return;
+  for (const key of selectingKeys(record).slice(1)) {
+    const count = (counts.get(key) ?? 0) + change;
+    if (count > 0) counts.set(key, count);
+    else counts.delete(key);
+  }
 }
 
 function olderThan(owner: OwnerRecord | undefined, rollouts: ReadonlyMap<string, Rollouts>): readonly string[] {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ownerIndex } from './owner-index.ts';
 import { selectionOf } from './selection.ts';
 
 test('matching a Service does not read all labels of the pod', () => {
@@ -36,16 +37,29 @@ const deployment = { group: 'apps', kind: 'Deployment', name: 'web', uid: 'web' 
 const replicaSet = { group: 'apps', kind: 'ReplicaSet', name: 'web-5d8f', uid: 'set', namespace: 'shop', createdMs: 0 };
 const rollout = { ...deployment, group: 'argoproj.io', kind: 'Rollout' };
 
-for (const [what, chain, reference, isBehind, expected] of [
-  ['Deployment is missing', [replicaSet], deployment, false, 'uncached'],
-  ['Rollout is missing', [replicaSet], rollout, false, undefined],
-  ['ReplicaSet is missing for a moment', [], replicaSet, false, undefined],
-  ['ReplicaSet is missing from a copy that is behind', [], replicaSet, true, 'uncached'],
+for (const [what, chain, reference, known, expected] of [
+  ['Deployment is missing', [replicaSet], deployment, [], 'uncached'],
+  ['Rollout is missing', [replicaSet], rollout, [], undefined],
+  ['ReplicaSet is missing, but not its Deployment,', [], replicaSet, [{ ...replicaSet, ...deployment }], undefined],
+  ['Rollout has only an older ReplicaSet', [], replicaSet, [{ ...replicaSet, controller: rollout }], undefined],
+  [
+    'Deployment is missing, but has an older ReplicaSet,',
+    [],
+    replicaSet,
+    [{ ...replicaSet, controller: deployment }],
+    'uncached',
+  ],
+  ['ReplicaSet and Deployment are missing', [], replicaSet, [], 'uncached'],
 ] as const)
   test(`the selector of a pod whose ${what} is ${expected ?? 'known'}`, () => {
-    const owners = () => ({ chain, end: { kind: 'missing', reference }, isBehind }) as const;
+    const owners = () => ({ chain, end: { kind: 'missing', reference } }) as const;
+    const index = ownerIndex([]);
+    for (const record of known) index.put(record);
     const pod = { namespace: 'shop', label: 'a', labels: { 'pod-template-hash': '5d8f' }, owners };
-    assert.equal(selectionOf(pod, { owners: () => [], servicesIn: () => [] })?.kind, expected);
+    assert.equal(
+      selectionOf(pod, { owners: () => [], servicesIn: () => [], hasWorkload: index.hasWorkload })?.kind,
+      expected,
+    );
   });
 
 for (const [what, createdMs, expected] of [

@@ -17,6 +17,8 @@ export interface SelectingService {
 export interface Selectors {
   readonly owners: () => Iterable<OwnerRecord>;
   readonly servicesIn: (namespace: string) => Iterable<SelectingService>;
+  /** Whether the selector of a workload's next ReplicaSet is known, by a key of `selectingKeys`. */
+  readonly hasWorkload?: (key: string) => boolean;
   /** Whether Services that were created at this time can be missing, because their copy is behind. */
   readonly mayLackServices?: (createdMs: number) => boolean;
   /** The custom kinds whose objects have been listed, as group/Kind. The server may lack the rights for others of fairway.yml. */
@@ -90,7 +92,7 @@ export const jobUidKeys: readonly string[] = ['batch.kubernetes.io/controller-ui
 
 /** The first pods of a roll-out can arrive before their ReplicaSet. Its name shows the workload, which is older. */
 function uncachedSelection(
-  { namespace, labels = {}, owners }: SelectedPod,
+  { namespace, labels = {} }: SelectedPod,
   owner: OwnerReference,
   selectors: Selectors | undefined,
 ): Selection | undefined {
@@ -99,8 +101,8 @@ function uncachedSelection(
   const key = `${namespace}/ReplicaSet/${name}`;
   for (const record of selectors?.owners() ?? [])
     if (record.namespace === namespace && selectingKeys(record).includes(key)) return { kind: 'selects', by: owner };
-  // The workload can be missing too, and would lose pods for as long as the copies are behind.
-  return owners().isBehind === true ? { kind: 'uncached', by: owner } : undefined;
+  // The workload can be missing too, and would lose pods for as long as the watches are slow or hang.
+  return selectors?.hasWorkload?.(key) === false ? { kind: 'uncached', by: owner } : undefined;
 }
 
 /**
