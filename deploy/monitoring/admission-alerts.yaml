@@ -16,6 +16,13 @@ groups:
         annotations:
           summary: The admission server cannot use the current rules.
           runbook: docs/runbooks/admission-rules-broken.md
+      - alert: FairwayAdmissionCacheBehind
+        expr: max without (instance, pod) (fairway_admission_cache_behind * fairway_admission_cache_synced) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The admission server's copy of a resource is behind the cluster.
+          runbook: docs/runbooks/admission-cache-behind.md
       - alert: FairwayAdmissionCertificateExpiring
         expr: min without (instance, pod) (fairway_admission_certificate_not_after_timestamp_seconds > 0) - time() < 2 * 86400
         for: 10m

@@ -104,6 +104,21 @@ tests:
               runbook: docs/runbooks/admission-rules-broken.md
   - interval: 1m
     input_series:
+      - { series: 'fairway_admission_cache_behind{pod="a", resource="services."}', values: 0+0x19 1+0x40 }
+      - { series: 'fairway_admission_cache_synced{pod="a", resource="services."}', values: 1+0x60 }
+      - { series: 'fairway_admission_cache_behind{pod="a", resource="forbidden."}', values: 1+0x60 }
+      - { series: 'fairway_admission_cache_synced{pod="a", resource="forbidden."}', values: 0+0x60 }
+    alert_rule_test:
+      - { alertname: FairwayAdmissionCacheBehind, eval_time: 29m, exp_alerts: [] }
+      - alertname: FairwayAdmissionCacheBehind
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: { severity: warning, resource: services. }
+            exp_annotations:
+              summary: The admission server's copy of a resource is behind the cluster.
+              runbook: docs/runbooks/admission-cache-behind.md
+  - interval: 1m
+    input_series:
       - { series: 'fairway_admission_certificate_not_after_timestamp_seconds{pod="a"}', values: 174000+0x60 }
       - { series: 'fairway_admission_certificate_not_after_timestamp_seconds{pod="policy-mode"}', values: 0+0x60 }
     alert_rule_test:

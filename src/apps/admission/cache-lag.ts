@@ -19,10 +19,10 @@ export function cacheLag(followings: ReadonlyMap<string, Follower>, nowMs: () =>
   const isBehind = (key = ''): boolean => followings.get(key)?.isBehind() === true;
   return {
     add: (type: WatchedType): void => void keys.set(`${type.group}/${type.kind}`, keyOf(type)),
-    mark: (facts: OwnerFacts): OwnerFacts =>
-      kindsOf(facts).some(({ group, kind }) => isBehind(keys.get(`${group}/${kind}`)))
-        ? { ...facts, isBehind: true }
-        : facts,
+    mark: (facts: OwnerFacts): OwnerFacts => {
+      const behind = kindsOf(facts).filter(({ group, kind }) => isBehind(keys.get(`${group}/${kind}`)));
+      return behind.length > (haveSameStamp(facts) ? 1 : 0) ? { ...facts, isBehind: true } : facts;
+    },
     mayLackServices: (createdMs: number): boolean =>
       nowMs() - createdMs < usualLagMs && isBehind(keyOf(serviceResource)),
   };
@@ -36,4 +36,10 @@ function kindsOf({ chain, end }: OwnerFacts): readonly Kind[] {
     ...(end.kind === 'missing' ? [end.reference] : []),
     ...(mayHaveRevisions ? [controllerRevisions] : []),
   ];
+}
+
+/** Each deploy changes both a Deployment and a ReplicaSet. So if they agree, one current copy is enough. */
+function haveSameStamp({ chain }: OwnerFacts): boolean {
+  const [set, top] = chain;
+  return chain.length === 2 && top?.kind === 'Deployment' && set?.stamp?.atMs === top.stamp?.atMs;
 }

@@ -10,7 +10,7 @@ export function measureCaches(metrics: Metrics, followings: ReadonlyMap<string, 
     for (const [resource, following] of followings) {
       // Many clusters have no Gateway API, or no mover.
       if (following.absent() && !following.synced()) continue;
-      metrics.cacheBehind.set({ resource }, following.isBehind() ? 1 : 0);
+      metrics.cacheBehind.set({ resource }, following.isBehind() && !following.absent() ? 1 : 0);
       metrics.cacheMissed.inc({ resource }, following.missed());
       metrics.cacheSynced.set({ resource }, following.synced() ? 1 : 0);
       metrics.cacheSilence.set({ resource }, following.silentMs() / 1000);
