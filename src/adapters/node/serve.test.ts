@@ -95,3 +95,23 @@ test('an answer may take an hour, but the headers of a request may not', async (
   answer.resolve({ status: 200, body: 'drained' });
   assert.match(await textOf(hook), /drained/);
 });
+
+for (const coding of ['identity', 'gzip'])
+  test(`the body of an answer in ${coding} is closed if its client has left`, { timeout: 60_000 }, async (t) => {
+    const closed = Promise.withResolvers<void>();
+    const iterator: AsyncIterator<Uint8Array> = {
+      next: () => new Promise(() => {}),
+      return: () => Promise.resolve({ done: true, value: closed.resolve() }),
+    };
+    const server = await serve(0, async ({ path }) => {
+      if (path === '/later') return { status: 200, body: '' };
+      socket.resetAndDestroy();
+      // The server has seen the reset when it answers a later request.
+      await fetch(`http://127.0.0.1:${server.port}/later`);
+      return { status: 200, body: { [Symbol.asyncIterator]: () => iterator } };
+    });
+    t.after(server.end);
+    const socket: Socket = connect(server.port, '127.0.0.1');
+    socket.write(`GET / HTTP/1.1\r\nhost: x\r\naccept-encoding: ${coding}\r\n\r\n`);
+    await closed.promise;
+  });

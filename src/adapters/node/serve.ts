@@ -119,7 +119,8 @@ async function reply(answer: RequestHandler, request: IncomingMessage, response:
   const end = { signal: AbortSignal.timeout(longestAnswerMs) };
   const sent =
     coding === undefined ? pipeline(source, response, end) : pipeline(source, compressor[coding](), response, end);
-  await sent.finally(afterwards);
+  // If the client has already left, `pipeline` rejects without closing the source, which can hold a connection to the application.
+  await sent.finally(() => source.destroy()).finally(afterwards);
 }
 
 /** Smaller responses are not compressed. */
