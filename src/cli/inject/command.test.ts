@@ -470,3 +470,15 @@ test('a value with the tag !!binary is decoded, as by kubectl', async () => {
   const file = put('secret.yaml', 'apiVersion: v1\nkind: Secret\ndata:\n  pw: !!binary |\n    YzJWamNtVjA=\n');
   assert.match((await capture(['inject', ...image, '-o', 'yaml', file])).stdout, /pw: c2VjcmV0\n/);
 });
+
+test('a key that a merge key replaces gets a warning', async () => {
+  const stdin = `${pod().replace('- {name: app', '- &base {name: app')}  - {image: other, <<: *base, name: b}\n`;
+  const { stderr } = await capture(['inject', ...image, '-'], { stdin, cwd: folder });
+  assert.match(stderr, /warning: document 1: the key "image" is duplicated/);
+});
+
+test('the pods of a PodList get the proxy', async () => {
+  const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'PodList', items: [readYaml(pod())] });
+  const { stderr } = await capture(['inject', ...image, '-'], { stdin, cwd: folder });
+  assert.match(stderr, /1 of 1 workloads injected/);
+});

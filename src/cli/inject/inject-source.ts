@@ -1,9 +1,11 @@
 // Injects the workloads of one source, and collects warnings and problems.
 import { goJson, goYaml } from '../../core/formats/gotemplate/index.ts';
 import {
+  allDuplicateKeys,
   type Edit,
   editedText,
   hiddenBreaks,
+  type ParsedDocument,
   readValue,
   toByteString,
   transformStream,
@@ -63,8 +65,7 @@ export function injectSource(source: Source, state: InjectState): string {
       state.problems.push({ ...encrypted, severity: 'error', file: source.name, document: number });
     const isJson = source.slice(start, end).trimStart().startsWith('{');
     const isRewritten = state.flags.output !== undefined || result !== value;
-    if (isRewritten && !isJson && source.slice(start, end).search(hiddenBreaks) !== -1)
-      state.problems.push({ ...hiddenBreak, file: source.name, document: number });
+    if (isRewritten) reportChangedValues(document, isJson, place);
     const format = state.flags.output ?? (isJson ? 'json' : 'yaml');
     if (state.flags.output !== undefined) documents.push(write(result ?? value, format, place));
     else if (result !== undefined && result !== value) {
@@ -77,6 +78,26 @@ export function injectSource(source: Source, state: InjectState): string {
   for (const problem of problems) state.problems.push({ ...problem, file: source.name });
   if (state.flags.output === undefined) return editedText(source, edits);
   return documents.join(state.flags.output === 'yaml' ? '---\n' : '');
+}
+
+/** Reports the values that kubectl may read differently after the document is rewritten. */
+function reportChangedValues(document: ParsedDocument, isJson: boolean, { source, state }: Place): void {
+  const { start, end, number } = document;
+  if (!isJson && source.slice(start, end).search(hiddenBreaks) !== -1)
+    state.problems.push({ ...hiddenBreak, file: source.name, document: number });
+  state.messages.push(...duplicateWarnings(document, source));
+}
+
+const mostDuplicates = 10;
+
+/** Rewriting keeps one value of such a key. Before a merge key, it is not the one that kubectl reads. */
+function duplicateWarnings({ tape, number }: ParsedDocument, { name }: Source): readonly string[] {
+  return allDuplicateKeys(tape)
+    .slice(0, mostDuplicates)
+    .map(
+      ({ text }) =>
+        `${name}: warning: document ${number}: the key ${JSON.stringify(text)} is duplicated; check its value in the output`,
+    );
 }
 
 /** Inside a string, kubectl drops the indentation after such a character, so rewriting the document would change the value. */
@@ -111,7 +132,7 @@ interface Place {
 /** The injected document; the same object if nothing changes. */
 function injectDocument(object: JsonObject, place: Place): JsonObject {
   const items = object['items'];
-  if (object['kind'] !== 'List' || !Array.isArray(items)) return injectObject(object, place);
+  if (!textAt(object, 'kind')?.endsWith('List') || !Array.isArray(items)) return injectObject(object, place);
   const injected = items.map((item) => (isObject(item) ? injectObject(item, place) : item));
   return injected.every((item, i) => item === items[i]) ? object : { ...object, items: injected };
 }

@@ -1,7 +1,7 @@
 // Finds duplicate keys, which YAML forbids. kubectl uses the last one and other parsers the first, so what they decide
 // is ambiguous.
 import { inherited, isMergeKey, keyText, noNode, ownKey } from './node.ts';
-import { endOf, isMap, kindOf, kinds, nextOf, startOf, type Tape } from './tape.ts';
+import { endOf, isMap, isSeq, kindOf, kinds, nextOf, startOf, type Tape } from './tape.ts';
 
 /** What to do about a duplicate key. */
 export const duplicateHint = 'remove one of them: kubectl uses the last, other parsers the first';
@@ -20,6 +20,15 @@ export function duplicateKeys(tape: Tape, map: number): readonly DuplicateKey[] 
   const found: DuplicateKey[] = [];
   if (isMap(tape, map)) addDuplicates(tape, map, found);
   return found;
+}
+
+/** The duplicate keys of a whole document, also those in lists. */
+export function allDuplicateKeys(tape: Tape): readonly DuplicateKey[] {
+  const roots = [0];
+  for (let node = 0; node < nextOf(tape, 0); node++)
+    if (isSeq(tape, node))
+      for (let item = node + 1; item < nextOf(tape, node); item = nextOf(tape, item)) roots.push(item);
+  return roots.flatMap((root) => duplicateKeys(tape, root));
 }
 
 export function hasKeyTwice(tape: Tape, map: number, key: string): boolean {

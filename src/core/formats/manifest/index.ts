@@ -1,7 +1,7 @@
 // Public API of manifest: edits and reads YAML and JSON without changing other bytes.
 export { type ByteString, type ByteText, byteText, fromByteString, positionOf, toByteString } from './bytes.ts';
 export { addChange, type Change, type ChangeWithin, emptyChange, sameValue } from './change.ts';
-export { duplicateHint, duplicateKeys, hasKeyTwice } from './duplicate-keys.ts';
+export { allDuplicateKeys, duplicateHint, duplicateKeys, hasKeyTwice } from './duplicate-keys.ts';
 export type { Edit } from './edit.ts';
 export { equalExceptKeys } from './equal-except-keys.ts';
 export { type NamespaceObject, namespaceOf, readNamespaces } from './namespaces.ts';

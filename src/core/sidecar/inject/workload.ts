@@ -136,8 +136,8 @@ function setAt(object: JsonObject, path: readonly string[], key: string, value: 
   if (parent !== undefined) parent[key] = value;
 }
 
-/** The objects of a `kind: List`, or the object alone. */
+/** The objects of a list, such as `List` or `PodList`, or the object alone. */
 export function itemsOf(object: JsonObject): readonly JsonObject[] {
   const items = object['items'];
-  return object['kind'] === 'List' && Array.isArray(items) ? items.filter(isObject) : [object];
+  return textAt(object, 'kind')?.endsWith('List') && Array.isArray(items) ? items.filter(isObject) : [object];
 }
