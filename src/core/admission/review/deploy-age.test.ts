@@ -135,10 +135,10 @@ test('the last deploy is unknown while the copy of the workload is behind', () =
 });
 
 test('a new stamp counts if it has arrived only with the ReplicaSet', () => {
-  const owner = { group: 'apps', namespace: 'shop', name: 'web', uid: 'web', createdMs: 0 };
+  const web = { group: 'apps', namespace: 'shop', name: 'web', uid: 'web', createdMs: 0 };
   const chain = [
-    { ...owner, kind: 'ReplicaSet', stamp: { atMs: 20, writtenMs: 30 } },
-    { ...owner, kind: 'Deployment', stamp: { atMs: 10 } },
+    { ...web, kind: 'ReplicaSet', stamp: { atMs: 20, writtenMs: 30 } },
+    { ...web, kind: 'Deployment', stamp: { atMs: 10 } },
   ];
   assert.deepEqual(lastDeploy({ chain, end: { kind: 'top' } }, 40), { kind: 'at', atMs: 20, by: 'stamp' });
 });
