@@ -105,7 +105,7 @@ async function proxying(t: TestContext, to: number): Promise<string> {
   const server = createPlainServer(({ url }, response) => response.end(url)).on('connect', ({ headers }, client) => {
     if (headers['proxy-authorization'] !== `Basic ${btoa('me:a@b')}`) return void client.end('HTTP/1.1 407 No\r\n\r\n');
     client.on('error', () => undefined).write('HTTP/1.1 200 OK\r\n\r\n');
-    client.pipe(connect(to, '127.0.0.1')).pipe(client);
+    client.pipe(connect(to, '127.0.0.1').on('error', () => undefined)).pipe(client);
   });
   t.after(() => server.close());
   await once(server.listen(0, '127.0.0.1'), 'listening');
