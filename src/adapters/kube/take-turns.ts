@@ -1,4 +1,4 @@
-// Shares the event loop among the work for namespaces, such as connections to pods that send data without end.
+// Shares the event loop among namespaces. One tenant can cause work without end, for example with pods that keep sending data.
 import { TurnQueue } from './turn-queue.ts';
 
 /** Calls one function in each turn of the event loop, and takes the namespaces in turn. */

@@ -26,7 +26,7 @@ export function httpsAgent(env: Environment, { tunnelMs = 30_000, signal }: Limi
   return agent;
 }
 
-/** Node leaves the connection of a refused tunnel open without a listener, so its reset would end the process. Nor does it limit the handshake. */
+/** Closes a tunnel that is refused or too slow. Node leaves its connection open without a listener, so a reset would end the process. */
 function tunnelOpener(agent: Agent, limitMs: number): Agent['createConnection'] {
   return (to, onSocket) => {
     const timer = setTimeout(() => socket?.destroy(new Error(`no tunnel within ${limitMs / 1000} s`)), limitMs).unref();

@@ -90,7 +90,7 @@ function reportChangedValues(document: ParsedDocument, isJson: boolean, { source
 
 const mostDuplicates = 10;
 
-/** Rewriting keeps one value of such a key. Before a merge key, it is not the one that kubectl reads. */
+/** Rewriting keeps only one value of a duplicate key. If the key stands before a merge key, kubectl reads the other value. */
 function duplicateWarnings({ tape, number }: ParsedDocument, { name }: Source): readonly string[] {
   return allDuplicateKeys(tape)
     .slice(0, mostDuplicates)

@@ -63,7 +63,7 @@ function gatewayConditions(kind: string, object: JsonObject) {
   if (targets.length === 0 && !ofGateways.test(kind)) return [];
   const ofGateway = { key: gatewayNameKey, operator: 'Exists' };
   const ofWaypoint = { key: managedGatewayKey, operator: 'In', values: [waypointController] };
-  // With targets of both sorts, the gateways of other namespaces count too. That can only give a needless warning.
+  // A policy for both a Gateway and a Service also counts for the gateways of other namespaces. At worst, that gives a needless warning.
   return targets.length > 0 && targets.every(isService) ? [ofGateway, ofWaypoint] : [ofGateway];
 }
 

@@ -1,4 +1,4 @@
-// Estimates whether a copy is behind the cluster. Events have no time, so the sign of a lag is that the watch keeps pausing while events wait.
+// Estimates whether a copy is behind the cluster. Events have no timestamp, so this counts the pauses for which events wait.
 
 export interface Lag {
   /** When all pauses are forgotten. */

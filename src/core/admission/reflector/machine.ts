@@ -71,7 +71,7 @@ export type Input =
   | { readonly kind: 'changed'; readonly item: Item }
   | { readonly kind: 'deleted'; readonly item: Item }
   | { readonly kind: 'bookmark'; readonly version: string }
-  /** Events have waited while the client paused for this time, because they need too much processor time. */
+  /** The client has paused for this time to save processor time, and events have waited meanwhile. */
   | { readonly kind: 'paused'; readonly ms: number }
   /** The server ended the stream normally. */
   | { readonly kind: 'closed' }
@@ -316,7 +316,7 @@ function cancel([state, effects]: Step): Step {
 
 function endWatch(state: State, input: Extract<Input, { kind: 'closed' | 'failed' }>, context: Context): Step {
   const isHealthy = context.nowMs - state.sentMs >= context.policy.healthyMs;
-  // The server ends a watch that is too slow. A growing delay would only add to its lag.
+  // The server ends a watch that is too slow. So a watch that has delivered events does not increase the delay, which would add to its lag.
   const next: State = isHealthy || state.lastMessageMs > state.sentMs ? { ...state, failures: 0 } : state;
   if (input.kind === 'failed')
     return fail(input.status === 410 ? { ...next, version: undefined } : next, input, context);

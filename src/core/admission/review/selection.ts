@@ -17,7 +17,7 @@ export interface SelectingService {
 export interface Selectors {
   readonly owners: () => Iterable<OwnerRecord>;
   readonly servicesIn: (namespace: string) => Iterable<SelectingService>;
-  /** Whether the selector of a workload's next ReplicaSet is known, by a key of `selectingKeys`. */
+  /** Whether the cache has the workload of a new ReplicaSet. `key` is one of `selectingKeys`. */
   readonly hasWorkload?: (key: string) => boolean;
   /** Whether Services that were created at this time can be missing, because their copy is behind. */
   readonly mayLackServices?: (createdMs: number) => boolean;
