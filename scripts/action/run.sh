@@ -14,45 +14,10 @@ fail() {
   exit 2
 }
 
-# A pull request can turn a file into a link to a secret of the runner, such as the token in .git/config, whose content would then be in the
-# comment. Paths outside of the checkout come from the workflow. A link to a folder makes the links in that folder reachable, so they
-# are checked too, once for each folder.
-checked_folders=()
-check_links() {
-  local top path link real folder
-  top=$(pwd -P)
-  for path in "$@"; do
-    case $path in "$top" | "$top"/*) path=.${path#"$top"} ;; "$PWD" | "$PWD"/*) path=.${path#"$PWD"} ;; esac
-    case $path in '' | /* | ../*) continue ;; esac
-    while IFS= read -r -d '' link; do
-      # No program can inspect a path that is longer than PATH_MAX, but a short link can lead there.
-      ((${#link} < 900)) || fail "the path of a link is too long: ${link:0:100}"
-      # The dot keeps line breaks at the end of the name.
-      real=$(realpath -m -- "$link" && echo .)
-      real=${real%$'\n.'}
-      [[ $real/ == "$top"/* && ${real#"$top"}/ != */.[gG][iI][tT]/* ]] || fail "$link is a link to a file outside of the repository"
-      # realpath does not follow a link whose absolute path is too long, but the kernel does.
-      [[ ! -e $link || ($link -ef $real && ! -L $real) ]] || fail "$link is a link to a file outside of the repository"
-      check_broken "$link"
-      [[ -L $link && -d $real ]] || continue
-      for folder in ${checked_folders[@]+"${checked_folders[@]}"}; do [ "$folder" != "$real" ] || continue 2; done
-      checked_folders+=("$real")
-      check_links ".${real#"$top"}"
-    done < <(printf '%s\0' "./$path"; find -H "./$path" -type l -print0 2>/dev/null)
-  done
-}
-
-# A missing folder can appear later, as /proc/PID does. The kernel then follows links that `realpath -m` has removed together with a `..`.
-check_broken() {
-  local path=$1
-  while [[ ! -e $path && ! -L $path ]]; do path=${path%/*}; done
-  [[ -e $path ]] || realpath -- "$path" >/dev/null 2>&1 || fail "$path is a link into a folder that does not exist; remove the link"
-}
-
 # Runs Fairway with the arguments. Its output is in $work/out, its messages in $work/log.
 run_fairway() {
   status=0
-  env -u GH_TOKEN "$FAIRWAY" "$@" >"$work/out" 2>"$work/log" || status=$?
+  env -u GH_TOKEN FAIRWAY_CHECKOUT="$PWD" "$FAIRWAY" "$@" >"$work/out" 2>"$work/log" || status=$?
   # The log quotes names from the pull request. The runner must not read commands (`::add-mask::`, `##[...]`) in it.
   local pause
   pause=$(head -c 16 /dev/urandom | od -An -tx1 | tr -d ' \n')
@@ -146,7 +111,6 @@ plan() {
   [ -z "${SNAPSHOT:-}" ] || args+=(--snapshot "$SNAPSHOT")
   [ -z "${NAMESPACES:-}" ] || args+=(--namespaces "$NAMESPACES")
   [ ${#manifests[@]} -eq 0 ] || args+=(--manifests "${manifests[@]}")
-  check_links "${SNAPSHOT:-}" "${NAMESPACES:-}"
   run_fairway plan "${common[@]}" "${args[@]}"
   # Node also exits with 1 if the program does not start.
   [ "$status" -ne 1 ] || [ -s "$work/out" ] || fail 'fairway ended without a plan; the log says why'
@@ -226,12 +190,6 @@ read -r -a manifests <<<"${paths//[$'\r\n']/ }"
 place=("--rollouts=$ROLLOUTS")
 [ -z "${CONFIG:-}" ] || place=("--config=$CONFIG")
 folder=$(dirname -- "$ROLLOUTS")
-check_links "$ROLLOUTS" "$folder/fairway.yml" "${ROLLOUTS%.y*ml}.lock" ${manifests[@]+"${manifests[@]}"}
-[ -z "${CONFIG:-}" ] || check_links "$CONFIG"
-# Fairway also reads these files in the folders above the manifests.
-while IFS= read -r -d '' ignore; do check_links "$ignore"; done < <(find . -iname .fairwayignore -type l -print0 2>/dev/null)
-# fairway.yml names the files of clusters, which can be anywhere below its folder.
-if [ -n "${CLUSTER:-}" ] || [ -e "$folder/fairway.yml" ]; then check_links "$folder"; fi
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

@@ -228,77 +228,59 @@ test('action: the name of a file cannot end the code block with its problems', (
   assert.match(body, /\n`{6}text\n[^]*"a\(```"[^]*\n`{6}\n$/);
 });
 
-test('action: a link to a secret of the runner is not read, one within the repository is', () => {
-  const edit = 'production: {1-25-2: 100}\n';
-  for (const [link, env] of [
-    ['.git/config', { MANIFESTS: '.' }],
-    ['fleet/.git/config', { MANIFESTS: '.' }],
-    ['/etc/hostname', { CLUSTER: 'eu-1' }],
-    ['/etc/hostname', { MODE: 'validate' }],
-    ['/etc/hostname', { MODE: 'validate', CONFIG: '.', ROLLOUTS: 'fleet/rollouts.yml' }],
-  ] as const) {
-    const files = { 'fairway.yml': 'clusters: {eu-1: {rollouts: link.yaml}}\n' };
-    const { status, stdout, calls } = run(edit, { link, env, files });
-    assert.deepEqual([status, calls], [2, '']);
-    assert.match(stdout, /::error .*link\.yaml is a link to a file outside of the repository/);
-  }
-  assert.equal(
-    run(edit, { link: 'rollouts.yml', env: { NAMESPACES: 'link.yaml' } }).stdout.includes('is a link'),
-    false,
-  );
-});
+const rules = 'production: {1-25-2: 100}\n';
+const secret = join(top, 'secrets', 'a.yaml');
+mkdirSync(dirname(secret));
+mkdirSync(join(top, 'secrets', 'inner'));
+writeFileSync(secret, 'CANARY\n');
+const ofCluster = (path: string) => ({ 'fairway.yml': `clusters: {eu: {rollouts: ${path}}}\n` });
+const mutate = (MANIFESTS: string) => ({ MODE: 'mutate', MANIFESTS });
+const deep = `${'d'.repeat(254)}/`.repeat(15);
 
-for (const [what, target, manifests, isRejected] of [
-  ['a missing folder that may appear', '/proc/4194304/../self/cwd/rollouts.yml', '.', true],
-  ['such a folder, above the manifests', '/proc/4194304/../self/cwd', 'link.yaml/deploy', true],
-  ['a missing file of the repository', 'generated.yaml', '.', false],
-] as const)
-  test(`action: a broken link to ${what} is ${isRejected ? 'rejected' : 'accepted'}`, () => {
-    const { stdout } = run('production: {1-25-2: 100}\n', {
-      link: target,
-      env: { MODE: 'mutate', MANIFESTS: manifests },
-    });
-    assert.equal(/::error .*link\.yaml is a link/.test(stdout), isRejected, stdout);
+const escapes: Readonly<Record<string, Runner>> = {
+  'a manifest': { link: secret, env: mutate('.') },
+  'a manifest of the inventory': { link: '.git/config', env: { MANIFESTS: '.' } },
+  'a manifest, into a submodule': { link: 'sub/.git/x', files: { 'sub/.git/x': 'CANARY' }, env: mutate('.') },
+  'a folder of manifests': { links: { deploy: dirname(secret) }, env: mutate('deploy') },
+  'the parent of a folder': { links: { deploy: join(top, 'secrets', 'inner') }, env: mutate('deploy/..') },
+  'a .fairwayignore': { files: { 'deploy/a.yaml': '' }, links: { '.fairwayignore': secret }, env: mutate('deploy') },
+  'the list of namespaces': { link: secret, env: { NAMESPACES: 'link.yaml' } },
+  'the snapshot': { link: secret, env: { SNAPSHOT: 'link.yaml', NAMESPACES: '' } },
+  'the lock': { links: { 'rollouts.lock': secret } },
+  'fairway.yml': { links: { 'fairway.yml': secret } },
+  "a cluster's file": { link: secret, files: ofCluster('link.yaml'), env: { CLUSTER: 'eu' } },
+  "a cluster's folder": { links: { eu: dirname(secret) }, files: ofCluster('eu/a.yaml'), env: { MODE: 'validate' } },
+  'a file of `config`': { link: secret, files: ofCluster('link.yaml'), env: { MODE: 'validate', CONFIG: '.' } },
+};
+
+for (const [what, runner] of Object.entries(escapes))
+  test(`action: ${what} cannot be a link to a secret of the runner`, () => {
+    const { status, stdout, stderr, summary } = run(rules, runner);
+    assert.equal(status, 2, stderr);
+    assert.match(summary, /leads out of the checkout or into \.git/);
+    assert.doesNotMatch(stdout + stderr + summary, /CANARY/);
   });
 
-test('action: a .fairwayignore above the manifests must not link out of the repository', () => {
-  const [files, links] = [{ 'deploy/a.yaml': '' }, { '.fairwayignore': '/etc/hostname' }];
-  const { stdout } = run('production: {1-25-2: 100}\n', { files, links, env: { MODE: 'mutate', MANIFESTS: 'deploy' } });
-  assert.match(stdout, /::error .*fairwayignore is a link to a file outside of the repository/);
-});
-
-test('action: the links below fairway.yml are checked, however it spells its keys', () => {
-  const files = { 'fairway.yml': '!!binary "Y2x1c3RlcnM=": {eu: {rollouts: link.yaml}}\n' };
-  const { stdout } = run('production: {1-25-2: 100}\n', { link: '.git/config', files });
-  assert.match(stdout, /::error .*link\.yaml is a link to a file outside of the repository/);
-});
-
-test('action: links behind a link to a folder are checked, and a cycle of links ends', () => {
-  const rules = 'production: {1-25-2: 100}\n';
-  const files = {
-    'fleet/rollouts.yml': rules,
-    'fleet/fairway.yml': 'clusters: {eu: {rollouts: sub/eu.yml}, us: {}}',
-    'other/real.yml': rules,
-  };
-  const validate = (target: string): Ran =>
-    run(rules, {
-      files,
-      links: { 'fleet/sub': '../other', 'other/back': '../fleet', 'other/eu.yml': target },
-      env: { MODE: 'validate', ROLLOUTS: 'fleet/rollouts.yml' },
-    });
-  assert.match(validate('../.git/config').stdout, /::error .*eu\.yml is a link to a file outside of the repository/);
-  assert.equal(validate('real.yml').status, 0);
-});
-
 test('action: a link whose absolute path is too long for realpath is not followed', () => {
-  const name = 'd'.repeat(254);
-  const deep = `${name}/`.repeat(15);
-  const links = { s: deep, [`s/${name}`]: `${'../'.repeat(15)}.git/config`, 'fairway.yml': `s/${name}` };
-  const { stdout } = run('production: {1-25-2: 100}\n', { files: { [`${deep}x`]: '' }, links });
-  assert.match(stdout, /::error .*fairway\.yml is a link to a file outside of the repository/);
-  const files = { [`${deep}x`]: '', 'fairway.yml': `clusters: {eu: {rollouts: s/${name}}}` };
-  const ofCluster = run('production: {1-25-2: 100}\n', { files, links: { s: deep, [`s/${name}`]: '/etc/hostname' } });
-  assert.match(ofCluster.stdout, /::error .*the path of a link is too long/);
+  const last = `s/${'d'.repeat(254)}`;
+  const { status, summary } = run(rules, {
+    files: { [`${deep}x`]: '' },
+    links: { s: deep, [last]: secret, 'fairway.yml': last },
+  });
+  assert.equal(status, 2);
+  assert.match(summary, /cannot read fairway\.yml: .*ENAMETOOLONG/);
+});
+
+test('action: links inside the checkout are followed, and links that are not read do no harm', () => {
+  const files = { ...ofCluster('sub/eu.yml'), 'other/real.yml': rules };
+  const links = { sub: 'other', 'other/eu.yml': 'real.yml', result: secret, broken: '/nowhere/x' };
+  const { status, stderr } = run(rules, { files, links, env: { MODE: 'validate', CLUSTER: 'eu' } });
+  assert.equal(status, 0, stderr);
+});
+
+test('action: the workflow can name a file outside of the checkout', () => {
+  writeFileSync(join(top, 'names'), 'a\n');
+  assert.equal(run(rules, { env: { NAMESPACES: join(top, 'names') } }).status, 0);
 });
 
 test('action: the runner does not take names in the log or line breaks in inputs for commands', () => {

@@ -1,11 +1,11 @@
 // Reads the files of `--template`, `--values` and `--mesh-config`. Each is the text itself, or the ConfigMap that contains it. Istio's parsers
 // ignore unknown fields, so the wrong file would give pods no proxy, or the default mesh configuration.
 import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { readYaml, YamlError } from '../../core/formats/yaml/index.ts';
 import type { InjectorTexts } from '../../core/sidecar/inject/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { isObject, type JsonObject, objectAt, objectsAt, textAt, withoutUndefined } from '../../core/std/json.ts';
+import { pathToRead } from '../shared/checkout.ts';
 import type { Io } from '../shared/io.ts';
 import { systemFailure } from '../shared/system-error.ts';
 import type { InjectFlags } from './flags.ts';
@@ -33,7 +33,7 @@ export function readInjectorFiles(flags: InjectFlags, io: Io): Partial<InjectorT
 
 function readFile(name: string, io: Io): File {
   try {
-    const text = readFileSync(resolve(io.cwd, name), 'utf8');
+    const text = readFileSync(pathToRead(name, io), 'utf8');
     if (text.trim() !== '') return { name, text, map: mapOf(text) };
   } catch (error) {
     throw systemFailure(error, `read ${name}`);

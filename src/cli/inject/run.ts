@@ -33,7 +33,7 @@ export async function run(paths: readonly string[], flags: InjectFlags, io: Io):
   const fleet = await loadLocalFleet(flags, io);
   checkRevision(flags, fleet);
   const sources: Source[] = [];
-  for (const file of await findFiles(paths.length === 0 ? ['-'] : paths, io.cwd))
+  for (const file of await findFiles(paths.length === 0 ? ['-'] : paths, io))
     sources.push(await readSource(file, io, flags.maxBytes));
   const state: InjectState = {
     flags,

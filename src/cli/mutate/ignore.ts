@@ -4,6 +4,8 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
 import { UsageError } from '../../core/std/errors.ts';
+import { pathToRead } from '../shared/checkout.ts';
+import type { Io } from '../shared/io.ts';
 
 const fileName = '.fairwayignore';
 
@@ -14,9 +16,9 @@ const maxDepth = 40;
 /** One entry per folder with a `.fairwayignore`, parents first. */
 export type Ignores = readonly { readonly folder: string; readonly rules: Ignore }[];
 
-export function ignoresOf(folder: string, parentRules: Ignores = []): Ignores {
+export function ignoresOf(folder: string, parentRules: Ignores, io: Pick<Io, 'cwd' | 'env'>): Ignores {
   const file = join(folder, fileName);
-  const text = readIfExists(file);
+  const text = readIfExists(file, io);
   if (text === undefined) return parentRules;
   checkLines(text, file);
   return [...parentRules, { folder, rules: ignore({ ignorecase: false }).add(text) }];
@@ -32,12 +34,12 @@ function checkLines(text: string, file: string): void {
 }
 
 /** The rules of a folder and its parents, up to the top of its Git repository. Outside of one, up to the current folder. */
-export function ignoresAt(folder: string, cwd: string): Ignores {
+export function ignoresAt(folder: string, io: Pick<Io, 'cwd' | 'env'>): Ignores {
   const parents = [folder];
   for (let at = folder; dirname(at) !== at; at = dirname(at)) parents.push(dirname(at));
-  const top = parents.find((each) => existsSync(join(each, '.git'))) ?? resolve(cwd);
+  const top = parents.find((each) => existsSync(join(each, '.git'))) ?? resolve(io.cwd);
   const inside = parents.slice(0, Math.max(parents.indexOf(top), 0) + 1);
-  return inside.reduceRight<Ignores>((rules, each) => ignoresOf(each, rules), []);
+  return inside.reduceRight<Ignores>((rules, each) => ignoresOf(each, rules, io), []);
 }
 
 export function isIgnored(ignores: Ignores, path: string, isFolder: boolean): boolean {
@@ -54,7 +56,8 @@ export function isIgnored(ignores: Ignores, path: string, isFolder: boolean): bo
   return ignored;
 }
 
-function readIfExists(path: string): string | undefined {
+function readIfExists(path: string, io: Pick<Io, 'cwd' | 'env'>): string | undefined {
   // A link to a device would have no end.
-  return statSync(path, { throwIfNoEntry: false })?.isFile() === true ? readFileSync(path, 'utf8') : undefined;
+  const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+  return isFile ? readFileSync(pathToRead(path, io), 'utf8') : undefined;
 }

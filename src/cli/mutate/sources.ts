@@ -6,6 +6,7 @@ import { isAbsolute, resolve } from 'node:path';
 import { type ByteText, invalidUtf8 } from '../../core/formats/manifest/index.ts';
 import { ManifestError, UsageError } from '../../core/std/errors.ts';
 import { pushAll } from '../../core/std/push-all.ts';
+import { pathToRead } from '../shared/checkout.ts';
 import type { Io } from '../shared/io.ts';
 
 /** One stream of manifests. `path` is undefined for standard input. */
@@ -17,17 +18,16 @@ export interface Source extends ByteText {
 const standardInput = '-';
 
 /** The files of the arguments, including those in folders. `-` is kept. @throws UsageError if there are none */
-export async function findFiles(paths: readonly string[], cwd: string): Promise<readonly string[]> {
+export async function findFiles(paths: readonly string[], io: Io): Promise<readonly string[]> {
   const found: string[] = [];
-  for (const path of paths)
-    pushAll(found, path === standardInput ? [path] : await filesAt(followLinks(path, cwd), cwd));
+  for (const path of paths) pushAll(found, path === standardInput ? [path] : await filesAt(path, io));
   if (found.length === 0)
     throw new UsageError(`there are no manifests in ${paths.join(', ')}`, {
       hint: 'files are read if they end in .yaml, .yml or .json and .fairwayignore does not exclude them',
     });
   const seen = new Set<string>();
   return found.filter((file) => {
-    const key = file === standardInput ? file : realpathSync(resolve(cwd, file));
+    const key = file === standardInput ? file : realpathSync(resolve(io.cwd, file));
     return !seen.has(key) && seen.add(key);
   });
 }
@@ -40,7 +40,7 @@ export async function findFiles(paths: readonly string[], cwd: string): Promise<
 export async function readSource(name: string, io: Io, maxBytes?: number): Promise<Source> {
   const limitBytes = maxBytes ?? 2 ** 28;
   const [shown, path] = name === standardInput ? ['<stdin>', undefined] : [name, resolve(io.cwd, name)];
-  const bytes = path === undefined ? await readStdin(io, limitBytes) : readPath(path, limitBytes);
+  const bytes = path === undefined ? await readStdin(io, limitBytes) : readPath(pathToRead(name, io), limitBytes);
   if (bytes !== undefined) return sourceOf(shown, path, bytes);
   const hint = maxBytes === undefined ? 'split it into several files' : 'split it, or allow more with --max-bytes';
   const message = `is larger than ${limitBytes} bytes`;
@@ -80,12 +80,15 @@ function followLinks(path: string, cwd: string): string {
   return existsSync(resolved) && realpathSync.native(resolved) === real ? path : real;
 }
 
-async function filesAt(path: string, cwd: string): Promise<readonly string[]> {
+async function filesAt(written: string, io: Io): Promise<readonly string[]> {
   // An unset variable must not mean the current folder.
-  if (path === '') throw new UsageError('a path is empty', { hint: 'write . for the current folder' });
-  if (!statOf(path, cwd).isDirectory()) return [path];
+  if (written === '') throw new UsageError('a path is empty', { hint: 'write . for the current folder' });
+  const path = followLinks(written, io.cwd);
+  const isFolder = statOf(path, io.cwd).isDirectory();
+  pathToRead(written, io, resolve(io.cwd, path));
+  if (!isFolder) return [path];
   const { filesBelow } = await import('./walk.ts');
-  return filesBelow(path, cwd);
+  return filesBelow(path, io);
 }
 
 function statOf(path: string, cwd: string): Stats {

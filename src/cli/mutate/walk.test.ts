@@ -9,5 +9,5 @@ test('of the files without an extension, only Kustomization is read', (t) => {
   const cwd = mkdtempSync(join(tmpdir(), 'fairway-walk-'));
   t.after(() => rmSync(cwd, { recursive: true }));
   for (const name of ['Kustomization', 'Makefile', 'web.yaml']) writeFileSync(join(cwd, name), '');
-  assert.deepEqual(filesBelow('.', cwd), ['Kustomization', 'web.yaml']);
+  assert.deepEqual(filesBelow('.', { cwd, env: {} }), ['Kustomization', 'web.yaml']);
 });

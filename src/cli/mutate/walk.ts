@@ -2,6 +2,7 @@
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { compareCodePoints } from '../../core/std/order.ts';
+import type { Io } from '../shared/io.ts';
 import { type Ignores, ignoresAt, ignoresOf, isIgnored } from './ignore.ts';
 
 const manifestName = /\.(?:ya?ml|json)$/i;
@@ -9,20 +10,20 @@ const manifestName = /\.(?:ya?ml|json)$/i;
 const kustomizationName = 'Kustomization';
 
 /** The files below a folder. Their names begin with the folder's name as given. */
-export function filesBelow(folder: string, cwd: string): readonly string[] {
-  return walk(folder, cwd, ignoresAt(resolve(cwd, folder), cwd));
+export function filesBelow(folder: string, io: Pick<Io, 'cwd' | 'env'>): readonly string[] {
+  return walk(folder, io, ignoresAt(resolve(io.cwd, folder), io));
 }
 
 /** Links to folders are not followed, because they may form cycles or leave the folder. */
-function walk(folder: string, cwd: string, ignores: Ignores): readonly string[] {
-  const at = resolve(cwd, folder);
+function walk(folder: string, io: Pick<Io, 'cwd' | 'env'>, ignores: Ignores): readonly string[] {
+  const at = resolve(io.cwd, folder);
   const entries = readdirSync(at, { withFileTypes: true }).sort((a, b) => compareCodePoints(a.name, b.name));
   return entries.flatMap((entry) => {
     const name = join(folder, entry.name);
     const path = join(at, entry.name);
     const isFolder = entry.isDirectory();
     if (entry.name.startsWith('.') || entry.name === 'node_modules' || isIgnored(ignores, path, isFolder)) return [];
-    if (isFolder) return walk(name, cwd, ignoresOf(path, ignores));
+    if (isFolder) return walk(name, io, ignoresOf(path, ignores, io));
     const isManifest = manifestName.test(entry.name) || entry.name === kustomizationName;
     return isManifest && isFile(entry, path) ? [relativeName(name)] : [];
   });

@@ -76,7 +76,7 @@ async function readSnapshot(path: string, io: Io): Promise<Snapshot> {
 async function readSources(paths: readonly string[], io: Io): Promise<readonly Source[]> {
   const { findFiles, readSource } = await import('../mutate/sources.ts');
   const sources: Source[] = [];
-  for (const file of await findFiles(paths, io.cwd)) sources.push(await readSource(file, io));
+  for (const file of await findFiles(paths, io)) sources.push(await readSource(file, io));
   return sources;
 }
 

@@ -18,7 +18,7 @@ const hint = `print all of them: kubectl get ${neededKinds} -A -o yaml`;
 /** Reads files, folders and standard input. @throws ManifestError if they cannot be parsed, UsageError without the injectors */
 export async function readObjectCluster(paths: readonly string[], io: Io): Promise<ApiServer> {
   const objects: JsonObject[] = [];
-  for (const file of await findFiles(paths, io.cwd)) {
+  for (const file of await findFiles(paths, io)) {
     const source = await readSource(file, io);
     const { problems } = transformStream(source, (document) => {
       // The items of a typed list have their kind from the list.

@@ -4,6 +4,7 @@ import { lstat, readFile, readlink, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { TextFile } from '../../core/rollout/index.ts';
 import { SpecError, UsageError } from '../../core/std/errors.ts';
+import { pathToRead } from './checkout.ts';
 import type { Io } from './io.ts';
 import { systemFailure } from './system-error.ts';
 
@@ -37,7 +38,7 @@ const pipes = new WeakMap<Io, Map<string, Uint8Array>>();
 
 async function readBytes(path: string, io: Io): Promise<Uint8Array | undefined> {
   try {
-    const file = resolve(io.cwd, path);
+    const file = pathToRead(path, io);
     const found = await stat(file);
     if (found.isFile() || found.isDirectory()) return await readFile(file);
     await refuseLinkedDevice(file, path);
