@@ -61,6 +61,7 @@ for (const [behind, expected] of [
     const cluster = {
       follow: ({ plural }: Resource, _what: string, sink: Sink) => {
         if (plural === 'replicasets') sink.put({ metadata });
+        if (plural === 'deployments') sink.put({ metadata: { ...metadata, uid: 'web', ownerReferences: [] } });
         return { synced: () => true, isBehind: () => plural === behind, stop: () => {} };
       },
     } as unknown as Cluster;
@@ -68,4 +69,21 @@ for (const [behind, expected] of [
     t.after(caches.stop);
     const owner = { group: 'apps', kind: 'ReplicaSet', name: 'web-1', uid: 'web-1' };
     assert.equal(caches.ownersOf(owner, { namespace: 'shop', dryRun: true }).isBehind, expected);
+  });
+
+for (const [behind, expected] of [
+  ['replicasets', true],
+  ['deployments', false],
+] as const)
+  test(`while ${behind} are behind, a cached Deployment ${expected ? 'shows' : 'does not show'} the selector of a new ReplicaSet`, (t) => {
+    const metadata = { namespace: 'shop', name: 'web', uid: 'web', creationTimestamp: '2026-01-01T00:00:00Z' };
+    const cluster = {
+      follow: ({ plural }: Resource, _what: string, sink: Sink) => {
+        if (plural === 'deployments') sink.put({ metadata });
+        return { synced: () => true, isBehind: () => plural === behind, stop: () => {} };
+      },
+    } as unknown as Cluster;
+    const caches = startCaches({ cluster, log, metrics: createMetrics(), nowMs: () => 0, owners: 'selectors' });
+    t.after(caches.stop);
+    assert.equal(caches.selectors?.hasWorkload?.('shop/ReplicaSet/web'), expected);
   });

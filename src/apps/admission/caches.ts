@@ -112,7 +112,8 @@ export function startCaches(options: Options): Caches {
   const hasOwners = (): boolean => isComplete() || (synced() && standalone.hasFailed());
   const selections = () => ({ selecting: index.selecting(), services: services.all(), kinds: kinds.synced() });
   const meshFacts = () => ({ namespaces: labels, served: mesh.served(), injectors: mesh.injectors() });
-  const ofOwners = { owners: index.selecting, hasWorkload: index.hasWorkload, kinds: kinds.synced };
+  const hasWorkload = (key: string): boolean => index.hasWorkload(key) && lag.hasCurrentDeployments();
+  const ofOwners = { owners: index.selecting, hasWorkload, kinds: kinds.synced };
   measureCaches(metrics, followings, () => index.size);
   return {
     ...(owners === 'all' && followHarms(follow, options.nowMs)),

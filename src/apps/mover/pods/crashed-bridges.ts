@@ -8,7 +8,7 @@ import { moverKey } from '../../../core/workload/index.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
 import { sendTo } from '../pod-client.ts';
 
-/** Further pods wait for the next call. */
+/** For changed pods, and again for the others while the watch is behind. Further pods wait for the next call. */
 const readsAtOnce = 20;
 
 type BridgedPod = Pick<IndexedObject['metadata'], 'uid' | 'namespace' | 'name'>;

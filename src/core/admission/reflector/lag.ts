@@ -13,7 +13,7 @@ export const noLag: Lag = { calmAtMs: 0, sinceMs: 0, listMs: 0 };
 
 /**
  * A pause is remembered four times as long as it lasts, so pauses add up only if they take more than a quarter of the time. A watch that
- * cannot keep up pauses for up to two thirds. Bursts of ordinary events cause pauses too, but fewer.
+ * cannot keep up pauses for two thirds or more. Bursts of ordinary events cause pauses too, but fewer.
  */
 const memoryFactor = 4;
 /** Half a second of pauses, for example in the drain of a node, delays events too little to count. */

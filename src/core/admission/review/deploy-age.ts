@@ -3,6 +3,7 @@
 //
 //   with a stamp      the later of the stamp and the time when it was written. So deploying an old build again, or `rollout undo` of a Deployment,
 //                     counts as a deploy. `rollout restart` does not write a stamp, so it does not count
+//                     The stamp of the pod's ReplicaSet counts too, because it can arrive before that of the Deployment
 //   a stamp that is ahead of the clock counts as none
 //   without a stamp   the newest creation among the workload and all its ReplicaSets or ControllerRevisions. All of them count, because
 //                     `rollout undo` reuses an old one, while the one that it replaces is newer
@@ -11,7 +12,7 @@
 //   other owners      when a reference to the owner was first seen
 //   bare pod          now
 import { isStampAhead } from '../../rollout/mutate/index.ts';
-import type { OwnerRecord, OwnerReference } from './owner.ts';
+import type { OwnerKind, OwnerRecord, OwnerReference } from './owner.ts';
 
 /** The known owners of one pod. */
 export interface OwnerFacts {
@@ -20,7 +21,7 @@ export interface OwnerFacts {
   /** The newest creation among the ReplicaSets and ControllerRevisions of the topmost known owner. */
   readonly newestRolloutMs?: number;
   readonly end: ChainEnd;
-  /** The copy of one of these kinds is behind the cluster. So a deploy can be missing. */
+  /** The result of `mayLackDeploy`. */
   readonly isBehind?: boolean;
 }
 
@@ -55,6 +56,31 @@ export function lastDeploy(facts: OwnerFacts, nowMs: number): LastDeploy {
   return newest(known.length > 0 ? known : [{ kind: 'at', atMs: nowMs, by: 'bare-pod' }]);
 }
 
+/** Whether a deploy can be missing, because the copy of a kind that would show it is behind. */
+export function mayLackDeploy(facts: OwnerFacts, isBehind: (kind: OwnerKind) => boolean, nowMs: number): boolean {
+  const [first, top] = [facts.chain[0], facts.chain.at(-1)];
+  if (first === undefined || top === undefined) return false;
+  if (validStamp(top, nowMs) !== undefined) return isBehind(top) && (isBehind(first) || !isLatestReplicaSet(facts));
+  const rolloutKind = rolloutKindOf(first);
+  return isBehind(top) || (rolloutKind !== undefined && isBehind(rolloutKind));
+}
+
+/** If so, each deploy of the Deployment would change this ReplicaSet or create a newer one. */
+function isLatestReplicaSet({ chain: [set, top, above], newestRolloutMs = 0 }: OwnerFacts): boolean {
+  if (set === undefined || top?.kind !== 'Deployment' || above !== undefined) return false;
+  return set.stamp?.atMs === top.stamp?.atMs && newestRolloutMs <= set.createdMs;
+}
+
+/** The kind that the roll-outs above this owner of a pod may create. Jobs and ReplicationControllers have no roll-outs. */
+function rolloutKindOf({ group, kind }: OwnerKind): OwnerKind | undefined {
+  if (group === 'batch' || group === '') return undefined;
+  return { group: 'apps', kind: kind === 'ReplicaSet' ? kind : 'ControllerRevision' };
+}
+
+function validStamp({ stamp }: OwnerRecord, nowMs: number): OwnerRecord['stamp'] {
+  return stamp === undefined || isStampAhead(stamp.atMs, nowMs) ? undefined : stamp;
+}
+
 /** Age in milliseconds. A deploy in the future, from a clock that is fast, has age 0. */
 export function ageMs(deploy: { readonly atMs: number }, nowMs: number): number {
   return Math.max(0, nowMs - deploy.atMs);
@@ -63,8 +89,9 @@ export function ageMs(deploy: { readonly atMs: number }, nowMs: number): number 
 type Known = Extract<LastDeploy, { kind: 'at' }>;
 
 function deployOf(top: OwnerRecord, newestRolloutMs: number | undefined, nowMs: number): Known {
-  if (top.stamp !== undefined && !isStampAhead(top.stamp.atMs, nowMs)) {
-    const { atMs, writtenMs = atMs } = top.stamp;
+  const stamp = validStamp(top, nowMs);
+  if (stamp !== undefined) {
+    const { atMs, writtenMs = atMs } = stamp;
     return writtenMs > atMs ? { kind: 'at', atMs: writtenMs, by: 'stamp-written' } : { kind: 'at', atMs, by: 'stamp' };
   }
   const created: Known = { kind: 'at', atMs: top.createdMs, by: 'created' };
@@ -79,8 +106,8 @@ function deployOf(top: OwnerRecord, newestRolloutMs: number | undefined, nowMs: 
  * is not used, because scaling changes it.
  */
 function copiedStamp([first, second]: readonly OwnerRecord[], nowMs: number): readonly Known[] {
-  const atMs = second?.kind === 'Deployment' ? first?.stamp?.atMs : undefined;
-  return atMs === undefined || isStampAhead(atMs, nowMs) ? [] : [{ kind: 'at', atMs, by: 'stamp' }];
+  const stamp = first !== undefined && second?.kind === 'Deployment' ? validStamp(first, nowMs) : undefined;
+  return stamp === undefined ? [] : [{ kind: 'at', atMs: stamp.atMs, by: 'stamp' }];
 }
 
 /** Built-in kinds whose roll-outs create objects, or whose template is immutable. Scaling them also writes their spec, so that is not a deploy. */

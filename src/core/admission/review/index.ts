@@ -1,13 +1,13 @@
 // Public API of review: Krispr's decisions about new pods.
 
 export { isServed } from './decide.ts';
-export { lastDeploy, type OwnerFacts, unknownOwners } from './deploy-age.ts';
+export { lastDeploy, mayLackDeploy, type OwnerFacts, unknownOwners } from './deploy-age.ts';
 export { type Answer, readReview, writeReview } from './envelope.ts';
 export { FailingProxies, type ProxyFailure, proxyFailure, startingPods } from './failing-proxies.ts';
 export type { FailedMove } from './harm.ts';
 export { type Outcome, type ReviewContext, reviewKrispr } from './krispr.ts';
-export { type OwnerRecord, type OwnerReference, ownerRecord } from './owner.ts';
-export { type OwnerIndex, type OwnerKind, ownerIndex } from './owner-index.ts';
+export { type OwnerKind, type OwnerRecord, type OwnerReference, ownerRecord } from './owner.ts';
+export { type OwnerIndex, ownerIndex } from './owner-index.ts';
 export { podSubject } from './pod-subject.ts';
 export { type KnownOwners, ProvenKinds, workingPods } from './proven-kinds.ts';
 export { failedCreations, mayRejectGuard, Rejections } from './rejections.ts';

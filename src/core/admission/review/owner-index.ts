@@ -1,14 +1,9 @@
 // An in-memory index of the owners of a cluster's pods, and of the newest roll-out of each workload. The caller adds what it watches. 150,000
 // ReplicaSets need about 50 MB.
 import type { ChainEnd, OwnerFacts } from './deploy-age.ts';
-import type { OwnerRecord, OwnerReference } from './owner.ts';
+import type { OwnerKind, OwnerRecord, OwnerReference } from './owner.ts';
 import { type PackedOwner, packOwner, unpackOwner } from './packed-owner.ts';
 import { selectingKeys } from './selection.ts';
-
-export interface OwnerKind {
-  readonly group: string;
-  readonly kind: string;
-}
 
 export interface OwnerIndex {
   /** Marks a kind as watched: an unknown owner of this kind is then `missing` instead of `unwatched`. */

@@ -4,6 +4,11 @@ import { asList, asObject, isObject, type JsonObject, textAt } from '../../std/j
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { controllerReference, keysOf, revisionKey, selectorsByLabel, workloadSelector } from '../../workload/index.ts';
 
+export interface OwnerKind {
+  readonly group: string;
+  readonly kind: string;
+}
+
 /** A controller reference. `group` is the API group without version, "" for core. */
 export interface OwnerReference {
   readonly group: string;
