@@ -135,6 +135,16 @@ test('a resource is absent until the server serves it', async () => {
   assert.equal(follower.hasFailed(), true);
 });
 
+test('a resource is not absent after its watch has resumed', async () => {
+  const resumed: Turn = { expect: 'WATCH rv=100', reply: (response) => void response.end(bookmark) };
+  const bookmark = '{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"100"}}}\n';
+  const script = [list, { expect: 'WATCH rv=100', reply: status(404) }, resumed, { ...last, expect: 'WATCH rv=100' }];
+  const { done, follower, absences } = await play(script);
+  await done;
+  follower.stop();
+  assert.deepEqual(absences, [false, false, true, false]);
+});
+
 const closing: (() => void)[] = [];
 after(() => {
   for (const close of closing) close();

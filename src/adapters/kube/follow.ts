@@ -203,6 +203,7 @@ class ResourceFollower {
         ...(object?.code === undefined ? {} : { status: object.code }),
       });
     }
+    this.absent = false;
     if (type === 'BOOKMARK') return this.feed({ kind: 'bookmark', version: object?.metadata?.resourceVersion ?? '' });
     for (const seen of receivedObjects(object)) {
       const item = { key: seen.uid, version: seen.version };

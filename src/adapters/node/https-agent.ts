@@ -14,7 +14,8 @@ interface Limits {
 /** Ignores a SOCKS proxy. @throws UsageError if HTTPS_PROXY is not the address of a proxy */
 export function httpsAgent(env: Environment, { tunnelMs = 30_000, signal }: Limits = {}): Agent {
   const proxyEnv = nodeProxyEnv({ HTTPS_PROXY: env['HTTPS_PROXY'] || env['https_proxy'] });
-  const [agent, direct] = [new Agent({ keepAlive: true }), new Agent()];
+  // The time-out closes idle connections before a NAT gateway forgets them.
+  const [agent, direct] = [new Agent({ keepAlive: true, timeout: 60_000 }), new Agent()];
   const tunnel = proxyEnv['HTTPS_PROXY'] === undefined ? undefined : tunnelOpener(new Agent({ proxyEnv }), tunnelMs);
   agent.createConnection = (to, onSocket) => {
     const host = to.host ?? '';
