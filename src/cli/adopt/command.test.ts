@@ -133,6 +133,15 @@ for (const [revision, next] of [
     assert.match((await capture(['adopt', '--manifests', '-'], { ...(await serve(t, 201, {})), stdin })).stdout, next);
   });
 
+test("adopt asks for the label of an operator's workload that Krispr cannot label", async (t) => {
+  const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Database', name: 'db', uid: 'db', controller: true }];
+  const selector = { matchExpressions: [{ key: 'istio.io/rev', operator: 'DoesNotExist' }] };
+  const spec = { selector, template: { metadata: { labels: {} }, spec: {} } };
+  const owned = { ...deployment('shop/db'), metadata: { namespace: 'shop', name: 'db', ownerReferences }, spec };
+  const options = await serve(t, 201, { metadata: { labels } }, { ...lists, deployments: [owned] });
+  assert.match((await capture(['adopt', '--context', 'a'], options)).stdout, /^shop .* label\b/m);
+});
+
 test('adopt warns of workloads that create pods from an earlier template', async (t) => {
   const workload = (name: string, spec: object, status = {}) => ({
     ...deployment(`shop/${name}`),

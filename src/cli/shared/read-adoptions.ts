@@ -112,8 +112,11 @@ export function adoptionFacts(objects: ClusterObjects, isPolicyBound: boolean): 
     hasKrispr: isPolicyBound || krisprsOf(configurations).length > 0,
     rules,
     namespaces,
+    // Krispr labels the pods of an operator's workload, unless its selector contains the label.
     templates: meshed
-      .filter(({ isIndirect, revision }) => isIndirect !== true || revision !== undefined)
+      .filter(
+        ({ isIndirect, revision, selectsRevision }) => isIndirect !== true || revision !== undefined || selectsRevision,
+      )
       .map(templateOf),
     operatorPods,
     runningLabels: Map.groupBy(objects.distinctPods ?? [], ({ namespace }) => namespace),
