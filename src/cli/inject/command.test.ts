@@ -471,14 +471,23 @@ test('a value with the tag !!binary is decoded, as by kubectl', async () => {
   assert.match((await capture(['inject', ...image, '-o', 'yaml', file])).stdout, /pw: c2VjcmV0\n/);
 });
 
-test('a key that a merge key replaces gets a warning', async () => {
+test('a merge key replaces the keys before it, as for kubectl, with a warning', async () => {
   const stdin = `${pod().replace('- {name: app', '- &base {name: app')}  - {image: other, <<: *base, name: b}\n`;
-  const { stderr } = await capture(['inject', ...image, '-'], { stdin, cwd: folder });
+  const { stdout, stderr } = await capture(['inject', ...image, '-'], { stdin, cwd: folder });
   assert.match(stderr, /warning: document 1: the key "image" is duplicated/);
+  assert.doesNotMatch(stdout, /image: other/);
 });
 
-test('the pods of a PodList get the proxy', async () => {
-  const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'PodList', items: [readYaml(pod())] });
+test('a duplicate key of one character gets a warning', async () => {
+  const stdin = 'apiVersion: v1\nkind: ConfigMap\ndata: {a: 1, a: 2}\n';
+  const { stderr } = await capture(['inject', ...image, '-o', 'yaml', '-'], { stdin, cwd: folder });
+  assert.match(stderr, /the key "a" is duplicated/);
+});
+
+test('the pods of a PodList get the proxy, also without a kind', async () => {
+  const item = readYaml(pod()) as object;
+  const items = [item, { ...item, apiVersion: undefined, kind: undefined }];
+  const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'PodList', items });
   const { stderr } = await capture(['inject', ...image, '-'], { stdin, cwd: folder });
-  assert.match(stderr, /1 of 1 workloads injected/);
+  assert.match(stderr, /2 of 2 workloads injected/);
 });

@@ -5,6 +5,7 @@ import {
   type Edit,
   editedText,
   hiddenBreaks,
+  listItems,
   type ParsedDocument,
   readValue,
   toByteString,
@@ -90,7 +91,7 @@ function reportChangedValues(document: ParsedDocument, isJson: boolean, { source
 
 const mostDuplicates = 10;
 
-/** Rewriting keeps only one value of a duplicate key. If the key stands before a merge key, kubectl reads the other value. */
+/** Rewriting keeps only one value of a duplicate key. */
 function duplicateWarnings({ tape, number }: ParsedDocument, { name }: Source): readonly string[] {
   return allDuplicateKeys(tape)
     .slice(0, mostDuplicates)
@@ -131,8 +132,8 @@ interface Place {
 
 /** The injected document; the same object if nothing changes. */
 function injectDocument(object: JsonObject, place: Place): JsonObject {
-  const items = object['items'];
-  if (!textAt(object, 'kind')?.endsWith('List') || !Array.isArray(items)) return injectObject(object, place);
+  const items = listItems(object);
+  if (items === undefined) return injectObject(object, place);
   const injected = items.map((item) => (isObject(item) ? injectObject(item, place) : item));
   return injected.every((item, i) => item === items[i]) ? object : { ...object, items: injected };
 }

@@ -1,10 +1,11 @@
 // Reads the files of `--template`, `--values` and `--mesh-config`. Each is the text itself, or the ConfigMap that contains it. Istio's parsers
 // ignore unknown fields, so the wrong file would give pods no proxy, or the default mesh configuration.
 import { readFileSync } from 'node:fs';
+import { listItems } from '../../core/formats/manifest/index.ts';
 import { readYaml, YamlError } from '../../core/formats/yaml/index.ts';
 import type { InjectorTexts } from '../../core/sidecar/inject/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
-import { isObject, type JsonObject, objectAt, objectsAt, textAt, withoutUndefined } from '../../core/std/json.ts';
+import { isObject, type JsonObject, objectAt, textAt, withoutUndefined } from '../../core/std/json.ts';
 import { pathToRead } from '../shared/checkout.ts';
 import type { Io } from '../shared/io.ts';
 import { systemFailure } from '../shared/system-error.ts';
@@ -43,7 +44,8 @@ function readFile(name: string, io: Io): File {
 
 /** kubectl prints a List for several names or a selector. */
 function inConfigMap({ name, map = {} }: File, key: keyof InjectorTexts): string | undefined {
-  const texts = (map['kind'] === 'List' ? objectsAt(map, 'items') : [map])
+  const texts = (listItems(map) ?? [map])
+    .filter(isObject)
     .filter(({ kind }) => kind === 'ConfigMap')
     .flatMap((each) => textAt(objectAt(each, 'data'), key) ?? []);
   if (texts.length <= 1) return texts[0];

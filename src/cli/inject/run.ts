@@ -1,18 +1,17 @@
 // Runs `fairway inject`: reads and injects everything, and writes the output only if there is no problem.
 
-import { readValue, transformStream } from '../../core/formats/manifest/index.ts';
+import { listItems, readValue, transformStream } from '../../core/formats/manifest/index.ts';
 import { ruleKinds } from '../../core/pod/refusal/index.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import { revisionTrouble } from '../../core/rollout/spec/index.ts';
 import {
   indexProxyConfigs,
-  itemsOf,
   type JsonObject,
   type ProxyConfigResource,
   proxyConfigResource,
 } from '../../core/sidecar/inject/index.ts';
 import { ManifestError, SpecError, UsageError } from '../../core/std/errors.ts';
-import { textAt } from '../../core/std/json.ts';
+import { isObject, textAt } from '../../core/std/json.ts';
 import { kindTable } from '../../core/workload/index.ts';
 import { joinOutputs } from '../mutate/join-outputs.ts';
 import { findFiles, readSource, type Source } from '../mutate/sources.ts';
@@ -88,7 +87,7 @@ function contextIn(source: Source): readonly JsonObject[] {
   // The injection reports the problems of the text.
   transformStream(source, ({ tape }) => {
     const value = readValue(tape, 0) as JsonObject | null | undefined;
-    for (const item of value ? itemsOf(value) : [])
+    for (const item of value ? (listItems(value) ?? [value]).filter(isObject) : [])
       if (contextKinds.includes(textAt(item, 'kind') ?? '')) found.push(item);
     return [];
   });

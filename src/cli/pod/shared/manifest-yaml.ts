@@ -6,6 +6,7 @@ import {
   copyTape,
   duplicateHint,
   duplicateKeys,
+  listItems,
   locate,
   noNode,
   positionOf,
@@ -88,12 +89,9 @@ function withNumbers(value: unknown): unknown {
 /** The object itself, or the items of a list. */
 function objectsOf(value: unknown): readonly { readonly object: Fields; readonly path: FieldPath }[] {
   if (!isObject(value)) return [];
-  const { items } = value;
-  if (typeof value['kind'] !== 'string' || !value['kind'].endsWith('List') || !Array.isArray(items))
-    return [{ object: value, path: [] }];
-  return (items as readonly unknown[]).flatMap((object, index) =>
-    isObject(object) ? [{ object, path: ['items', index] }] : [],
-  );
+  const items = listItems(value);
+  if (items === undefined) return [{ object: value, path: [] }];
+  return items.flatMap((object, index) => (isObject(object) ? [{ object, path: ['items', index] }] : []));
 }
 
 /**

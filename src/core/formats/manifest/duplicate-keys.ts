@@ -76,7 +76,8 @@ function textsBefore(tape: Tape, map: number, end: number): Set<string> {
 function markOf(tape: Tape, key: number): number {
   const quote = quoteOf(tape, key);
   const end = endOf(tape, key) - quote;
-  return 1 << (end - startOf(tape, key) - quote + 3 * tape.bytes[end - 1]! + 7 * tape.bytes[end - 2]!);
+  const length = end - startOf(tape, key) - quote;
+  return 1 << (length < 2 ? length : length + 3 * tape.bytes[end - 1]! + 7 * tape.bytes[end - 2]!);
 }
 
 function isRepeated(tape: Tape, map: number, key: number): boolean {

@@ -4,6 +4,7 @@ export { addChange, type Change, type ChangeWithin, emptyChange, sameValue } fro
 export { allDuplicateKeys, duplicateHint, duplicateKeys, hasKeyTwice } from './duplicate-keys.ts';
 export type { Edit } from './edit.ts';
 export { equalExceptKeys } from './equal-except-keys.ts';
+export { listItems } from './list-items.ts';
 export { type NamespaceObject, namespaceOf, readNamespaces } from './namespaces.ts';
 export { items, locate, noNode, readValue } from './node.ts';
 export {

@@ -168,21 +168,26 @@ function readSeq(tape: Tape, node: number, budget: Budget): Value {
   return values;
 }
 
+/** As for kubectl, a merge key replaces the members before it. YAML's own rule would keep them. */
 function readMap(tape: Tape, node: number, budget: Budget): Value {
   const values: Record<string, Value> = {};
-  for (const source of mergeSources(tape, node)) {
-    if (budget.left < 0) break;
-    const merged = readNode(tape, source, budget);
-    if (merged === null || typeof merged !== 'object' || Array.isArray(merged)) continue;
-    for (const [key, value] of Object.entries(merged)) if (!Object.hasOwn(values, key)) setOwn(values, key, value);
-  }
   const last = nextOf(tape, node);
   for (let key = node + 1; key < last && budget.left >= 0;) {
     const value = nextOf(tape, key);
-    if (!isMergeKey(tape, key)) setOwn(values, keyText(tape, key), readNode(tape, value, budget));
+    if (isMergeKey(tape, key)) mergeInto(values, tape, value, budget);
+    else setOwn(values, keyText(tape, key), readNode(tape, value, budget));
     key = nextOf(tape, value);
   }
   return values;
+}
+
+function mergeInto(values: Record<string, Value>, tape: Tape, merge: number, budget: Budget): void {
+  for (const source of mergeSources(tape, merge).toReversed()) {
+    if (budget.left < 0) break;
+    const merged = readNode(tape, source, budget);
+    if (merged === null || typeof merged !== 'object' || Array.isArray(merged)) continue;
+    for (const [key, value] of Object.entries(merged)) setOwn(values, key, value);
+  }
 }
 
 /** Sets a member of any name. An assignment does not work for `__proto__`. */
@@ -203,9 +208,8 @@ export function isMergeKey(tape: Tape, key: number): boolean {
   return endOf(tape, key) - startOf(tape, key) === 2 && kindOf(tape, key) === kinds.plain && keyEquals(tape, key, '<<');
 }
 
-/** The mappings of a merge key. The first one has priority. */
-function mergeSources(tape: Tape, map: number): readonly number[] {
-  const merge = ownMember(tape, map, '<<');
+/** The mappings in the value of a merge key. The first one has priority. */
+function mergeSources(tape: Tape, merge: number): readonly number[] {
   if (merge === noNode) return [];
   const target = resolveAlias(tape, merge);
   if (target === noNode) return [];
@@ -221,7 +225,7 @@ interface MergeSearch {
 /** The value of a key in the mappings that a merge key names. */
 export function inherited(tape: Tape, map: number, key: string, { depth, searched }: MergeSearch): number {
   if (depth > maxMergeDepth) return noNode;
-  for (const source of mergeSources(tape, map)) {
+  for (const source of mergeSources(tape, ownMember(tape, map, '<<'))) {
     const target = resolveAlias(tape, source);
     if (target === noNode || !isMap(tape, target) || searched.has(target)) continue;
     searched.add(target);

@@ -1,5 +1,6 @@
 // The Kubernetes objects of a document, and the members that most readers need: texts, numbers, labels.
 
+import { isListKind, itemKind } from './list-items.ts';
 import { hasMerge, items, member, noNode, readValue, resolveAlias } from './node.ts';
 import { isNull, scalarText } from './scalar.ts';
 import type { ParsedDocument } from './stream.ts';
@@ -25,9 +26,10 @@ export function objectsOf({ tape }: ParsedDocument): readonly ManifestObject[] {
 }
 
 function objectsBelow(tape: Tape, object: ManifestObject, depth: number): readonly ManifestObject[] {
-  const list = object.kind?.endsWith('List') === true ? member(tape, object.root, 'items') : noNode;
+  if (!isListKind(object.kind)) return [object];
+  const list = member(tape, object.root, 'items');
   if (list === noNode || !isSeq(tape, list) || depth > 4) return [object];
-  const typed = object.kind === 'List' || object.kind === 'ResourceList' ? undefined : object.kind?.slice(0, -4);
+  const typed = itemKind(object.kind);
   return [...items(tape, list)]
     .filter((item) => isMap(tape, item) || kindOf(tape, item) === kinds.alias)
     .flatMap((item) => objectsBelow(tape, itemObject(tape, item, { ...object, kind: typed }), depth + 1));

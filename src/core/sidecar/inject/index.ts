@@ -24,4 +24,4 @@ export {
 } from './proxy-configs.ts';
 export { displayName, injectReview, type ReviewContext, type ReviewResult } from './review.ts';
 export { proxyEnvOfPath } from './url.ts';
-export { injectWorkload, itemsOf, skippedWorkload, type WorkloadRequest, type WorkloadResult } from './workload.ts';
+export { injectWorkload, skippedWorkload, type WorkloadRequest, type WorkloadResult } from './workload.ts';

@@ -135,9 +135,3 @@ function setAt(object: JsonObject, path: readonly string[], key: string, value: 
   const parent = at(object, path);
   if (parent !== undefined) parent[key] = value;
 }
-
-/** The objects of a list, such as `List` or `PodList`, or the object alone. */
-export function itemsOf(object: JsonObject): readonly JsonObject[] {
-  const items = object['items'];
-  return textAt(object, 'kind')?.endsWith('List') && Array.isArray(items) ? items.filter(isObject) : [object];
-}
