@@ -8,6 +8,7 @@ export {
   type Part,
   type Place,
   placeAt,
+  realPathInStore,
   reasonOf,
   statusFailure,
   watchDownload,

@@ -1,8 +1,8 @@
 // Reads files of a store: a web server or a folder.
 
 import { createReadStream } from 'node:fs';
-import { open } from 'node:fs/promises';
-import { join } from 'node:path';
+import { open, realpath, stat } from 'node:fs/promises';
+import { join, sep } from 'node:path';
 import { basicLogin, hasUnclearHost } from '../../core/std/basic-login.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
@@ -56,14 +56,26 @@ function folderPlace(folder: string, { signal }: Limits): Place {
     name: folder,
     get: async (path, from = 0) => {
       try {
-        await (await open(join(folder, path))).close();
+        const file = await realPathInStore(folder, path);
+        // Reading a pipe would never end.
+        if (!(await stat(file)).isFile()) throw new UsageError(`${join(folder, path)} is not a regular file`);
+        await (await open(file)).close();
+        return { from, bytes: createReadStream(file, { start: from, signal }) };
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
         throw error;
       }
-      return { from, bytes: createReadStream(join(folder, path), { start: from, signal }) };
     },
   };
+}
+
+/** An attacker who can write to a store can add links to the files of its readers, such as keys. @throws UsageError for such a link */
+export async function realPathInStore(folder: string, path: string): Promise<string> {
+  const [top, real] = [await realpath(folder), await realpath(join(folder, path))];
+  if (join(real, sep).startsWith(join(top, sep))) return real;
+  throw new UsageError(`${join(folder, path)} leads out of the store`, {
+    hint: 'remove the link, and check who can write to the store',
+  });
 }
 
 function webPlace(base: URL, limits: Limits): Place {

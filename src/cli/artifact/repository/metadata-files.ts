@@ -1,6 +1,5 @@
 // Reads and creates the files in the folder `metadata` of a store, without verifying them. A name is like `2.snapshot`.
 import { randomUUID } from 'node:crypto';
-import { text } from 'node:stream/consumers';
 import { metadataFolder } from '../../../adapters/artifacts/index.ts';
 import { TransientError, UsageError } from '../../../core/std/errors.ts';
 import type { Store } from './store.ts';
@@ -9,9 +8,21 @@ export function pathOf(name: string): string {
   return `${metadataFolder}/${name}.json`;
 }
 
+/** Several times the size that machines accept. */
+const limitBytes = 2 ** 24;
+
+/** @throws UsageError if the file is too large */
 export async function readText(store: Store, name: string): Promise<string | undefined> {
   const part = await store.get(pathOf(name));
-  return part && (await text(part.bytes));
+  if (part === undefined) return undefined;
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  for await (const chunk of part.bytes) {
+    size += chunk.length;
+    if (size > limitBytes) throw new UsageError(`${pathOf(name)} in ${store.name} has more than ${limitBytes} bytes`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString();
 }
 
 /** Starts from 0 after a huge version, which a thief of the online key can sign: 2 ** 53 + 1 is not a number of JavaScript. Machines accept a small one after `rotate online`. */

@@ -1,8 +1,16 @@
 // Writes files of a store: a folder, or a web server that accepts PUT and `If-None-Match`.
-import { openAsBlob } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { constants, openAsBlob } from 'node:fs';
 import { copyFile, link, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { type Place, placeAt, reasonOf, statusFailure, withoutPassword } from '../../../adapters/artifacts/index.ts';
+import {
+  type Place,
+  placeAt,
+  realPathInStore,
+  reasonOf,
+  statusFailure,
+  withoutPassword,
+} from '../../../adapters/artifacts/index.ts';
 import { TransientError } from '../../../core/std/errors.ts';
 import { systemFailure } from '../../shared/system-error.ts';
 
@@ -20,11 +28,12 @@ export function folderStore(folder: string): Store {
   /** Readers never see a part of a file. */
   const write = async (path: string, content: Content, finish: (from: string, to: string) => Promise<void>) => {
     const target = join(folder, path);
-    const temporary = `${target}.${process.pid}.tmp`;
+    // A file with this name could be a link, so it must not exist.
+    const temporary = `${target}.${randomUUID()}.tmp`;
     try {
-      await mkdir(dirname(target), { recursive: true });
-      if ('text' in content) await writeFile(temporary, content.text);
-      else await copyFile(content.file, temporary);
+      await makeFolder(folder, dirname(path));
+      if ('text' in content) await writeFile(temporary, content.text, { flag: 'wx' });
+      else await copyFile(content.file, temporary, constants.COPYFILE_EXCL);
       await finish(temporary, target);
       return true;
     } catch (error) {
@@ -40,6 +49,13 @@ export function folderStore(folder: string): Store {
     put: async (path, content) => void (await write(path, content, rename)),
     create: (path, content) => write(path, content, link),
   };
+}
+
+/** Creates a folder of the store and its parents. @throws UsageError if one of them is a link out of the store */
+async function makeFolder(store: string, path: string): Promise<void> {
+  if (path !== '.') await makeFolder(store, dirname(path));
+  await mkdir(join(store, path), { recursive: true });
+  await realPathInStore(store, path);
 }
 
 export function webStore(base: URL): Store {

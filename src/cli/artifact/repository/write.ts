@@ -1,6 +1,15 @@
 // Signs and writes metadata. Files with a version are only created, never replaced, so only one process gets each version.
 // timestamp.json comes last: until then, machines see the state before.
-import { Metadata, MetaFile, type Root, Snapshot, type TargetFile, Targets, Timestamp } from '@tufjs/models';
+import {
+  Metadata,
+  MetadataKind,
+  MetaFile,
+  type Root,
+  Snapshot,
+  type TargetFile,
+  Targets,
+  Timestamp,
+} from '@tufjs/models';
 import { dayMs } from '../../../core/std/duration.ts';
 import { sha256Hex } from '../../../core/std/sha256.ts';
 import { encodeUtf8 } from '../../../core/std/utf8.ts';
@@ -70,9 +79,18 @@ async function putTimestamp(store: Store, version: number, text: string): Promis
   const newest = await newestFrom(store, version, 'snapshot');
   if (newest <= version && isStored) return;
   if (newest <= version) throw notStored(store, pathOf('timestamp'));
-  const copy = await readText(store, `${newest}.timestamp`);
+  const copy = asTimestamp(await readText(store, `${newest}.timestamp`));
   if (copy !== undefined) await putTimestamp(store, newest, copy);
   throw conflict(store, `${newest}.snapshot`);
+}
+
+/** Undefined for any other text. With a redirect, a store could otherwise get whatever this machine can read. */
+function asTimestamp(text = ''): string | undefined {
+  try {
+    return contentOf(Metadata.fromJSON(MetadataKind.Timestamp, JSON.parse(text))).text;
+  } catch {
+    return undefined;
+  }
 }
 
 type AnyMetadata = Parameters<typeof signFor>[2];
