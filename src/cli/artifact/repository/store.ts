@@ -28,12 +28,10 @@ export function folderStore(folder: string): Store {
   /** Readers never see a part of a file. */
   const write = async (path: string, content: Content, finish: (from: string, to: string) => Promise<void>) => {
     const target = join(folder, path);
-    // A file with this name could be a link, so it must not exist.
     const temporary = `${target}.${randomUUID()}.tmp`;
     try {
       await makeFolder(folder, dirname(path));
-      if ('text' in content) await writeFile(temporary, content.text, { flag: 'wx' });
-      else await copyFile(content.file, temporary, constants.COPYFILE_EXCL);
+      await writeNewFile(temporary, content);
       await finish(temporary, target);
       return true;
     } catch (error) {
@@ -49,6 +47,12 @@ export function folderStore(folder: string): Store {
     put: async (path, content) => void (await write(path, content, rename)),
     create: (path, content) => write(path, content, link),
   };
+}
+
+/** Fails if the file exists, because it could be a link. */
+function writeNewFile(path: string, content: Content): Promise<void> {
+  if ('text' in content) return writeFile(path, content.text, { flag: 'wx' });
+  return copyFile(content.file, path, constants.COPYFILE_EXCL);
 }
 
 /** Creates a folder of the store and its parents. @throws UsageError if one of them is a link out of the store */
