@@ -99,3 +99,22 @@ test("many named files take turns, and the workload's own are polled every secon
   await host.advance(3000);
   assert.equal(countRead(), 1000);
 });
+
+test("slow named files are read in a share of the time, and the workload's own at once", async () => {
+  const paths = Array.from({ length: 100 }, (_, i) => `/tenant/${i}.pem`);
+  const fake = fakeHost({ files: { ...first, ...Object.fromEntries(paths.map((path) => [path, first['/c.pem']])) } });
+  let blockedMs = 0;
+  const read = (path: string) => {
+    blockedMs += 20;
+    return fake.files.read(path);
+  };
+  const clock = { ...fake.clock, nowMs: () => fake.clock.nowMs() + blockedMs };
+  const host = { ...fake, clock, files: { ...fake.files, read } };
+  const secrets = watchFiles({ host, log: () => {}, debounceMs: 100, changed: () => {} });
+  const countRead = (): number => paths.filter((path) => secrets.roots(path, path) !== undefined).length;
+  assert.deepEqual([countRead(), secrets.pair(pairFiles)?.kind], [11, 'pair']);
+  await fake.advance(4000);
+  assert.ok(blockedMs < 1500, `${blockedMs}`);
+  await fake.advance(60_000);
+  assert.equal(countRead(), 100);
+});

@@ -8,9 +8,10 @@ import { type KeyPairFiles, pemFile, type Secret } from '../../../core/sidecar/i
 import type { Host } from '../../../ports/host.ts';
 import { readableCertificates } from '../grpc-tls.ts';
 import type { Context } from '../part.ts';
+import { timeShare } from './time-share.ts';
 
 export interface FileSecrets {
-  /** Undefined: a file is missing or cannot be used. `name` is set for files that the mesh's configuration names. */
+  /** Undefined: a file is missing, cannot be used, or has not been read yet. `name` is set for files that the mesh's configuration names. */
   readonly pair: (files: KeyPairFiles, name?: string) => Secret | undefined;
   readonly roots: (path: string, name?: string) => Secret | undefined;
   /** Stops watching the files of a secret. */
@@ -32,7 +33,8 @@ const maxBytes = 4 * 2 ** 20;
 
 interface WatchedFiles {
   readonly paths: readonly string[];
-  readonly read: () => Secret | string;
+  /** Undefined: it must wait for a later poll. */
+  readonly read: () => Secret | string | undefined;
   /** Identifies the version of the files. Undefined: they are read again at the next poll. */
   stamp: string | undefined;
   lastResult: Secret | string;
@@ -49,13 +51,20 @@ interface Watched {
 export function watchFiles(options: FileWatchOptions): FileSecrets {
   const { host } = options;
   const watched: Watched = { own: new Map(), named: new Map() };
-  const readRoots = rootsReader(host);
+  // One large file takes 20 ms, and a tenant can name thousands.
+  const [readRoots, ofNamed] = [rootsReader(host), timeShare(host.clock)];
   let stop: (() => void) | undefined;
   const secretOf = (name: string | undefined, paths: readonly string[], read: WatchedFiles['read']) => {
     const [list, key] = name === undefined ? [watched.own, paths.join('~')] : [watched.named, name];
     let files = list.get(key);
     if (files === undefined) {
-      files = { paths, read, stamp: undefined, lastResult: '', secret: undefined };
+      files = {
+        paths,
+        read: name === undefined ? read : () => ofNamed(read),
+        stamp: undefined,
+        lastResult: '',
+        secret: undefined,
+      };
       load(options, files);
       list.set(key, files);
     }
@@ -95,6 +104,7 @@ function poll(options: FileWatchOptions, { own, named }: Watched): () => void {
 function load({ host, log }: Context, files: WatchedFiles): boolean {
   const stamp = stampOf(host, files.paths);
   const result = files.read();
+  if (result === undefined) return false;
   const isNew = result !== files.lastResult && JSON.stringify(result) !== JSON.stringify(files.lastResult);
   files.lastResult = result;
   files.stamp = isNew ? undefined : stamp;
