@@ -55,7 +55,7 @@ export class Trial {
   /** Returns why the proxy did not get ready. */
   async #run(revision: string): Promise<string | undefined> {
     const { folders, self } = this.#options;
-    const { host, log } = this.#context;
+    const [{ host, log }, own] = [this.#context, this.#current];
     await recordOldProxy(host, folders);
     const endRelay = await serveControlPlane(host, this.#options, revision);
     const flags = ['--state-folder', folders.state, '--run-folder', folders.run];
@@ -72,12 +72,9 @@ export class Trial {
       ...flags,
     ]);
     const unreached = endRelay();
-    if (status === 0) return undefined;
-    log('warn', 'the trial failed', {
-      revision,
-      ...(unreached && { unreached }),
-      output: `${stdout}${stderr}`.slice(-4000),
-    });
+    if (status === 0 || this.#current !== own) return undefined;
+    const output = `${stdout}${stderr}`.slice(-4000);
+    log('warn', 'the trial failed', { revision, ...(unreached && { unreached }), output });
     return stderr.trim().split('\n').at(-1) ?? '';
   }
 }
