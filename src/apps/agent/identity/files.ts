@@ -56,18 +56,9 @@ export function watchFiles(options: FileWatchOptions): FileSecrets {
   let stop: (() => void) | undefined;
   const secretOf = (name: string | undefined, paths: readonly string[], read: WatchedFiles['read']) => {
     const [list, key] = name === undefined ? [watched.own, paths.join('~')] : [watched.named, name];
-    let files = list.get(key);
-    if (files === undefined) {
-      files = {
-        paths,
-        read: name === undefined ? read : () => ofNamed(read),
-        stamp: undefined,
-        lastResult: '',
-        secret: undefined,
-      };
-      load(options, files);
-      list.set(key, files);
-    }
+    const files = list.getOrInsertComputed(key, () =>
+      firstLoad(options, paths, name === undefined ? read : () => ofNamed(read)),
+    );
     stop ??= poll(options, watched);
     return files.secret;
   };
@@ -77,6 +68,12 @@ export function watchFiles(options: FileWatchOptions): FileSecrets {
     forget: (name) => void watched.named.delete(name),
     stop: () => stop?.(),
   };
+}
+
+function firstLoad(context: Context, paths: readonly string[], read: WatchedFiles['read']): WatchedFiles {
+  const files: WatchedFiles = { paths, read, stamp: undefined, lastResult: '', secret: undefined };
+  load(context, files);
+  return files;
 }
 
 function poll(options: FileWatchOptions, { own, named }: Watched): () => void {
