@@ -59,7 +59,7 @@ for (const [cluster, revision] of [
   ['eu', '1-26-0'],
 ] as const)
   test(`the admission server agrees with the commands in cluster ${cluster}`, async () => {
-    const { files: texts } = await readRuleFiles('.', cluster, { cwd } as Io);
+    const { files: texts } = await readRuleFiles('.', cluster, { cwd, env: {} } as Io);
     const read = readRules(texts, cluster);
     assert.ok(read.kind === 'valid');
     const assignment = read.value.rules.assignmentOf('web');
