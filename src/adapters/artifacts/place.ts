@@ -1,7 +1,6 @@
 // Reads files of a store: a web server or a folder.
 
-import { createReadStream } from 'node:fs';
-import { open, realpath, stat } from 'node:fs/promises';
+import { constants, type FileHandle, open, realpath } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { basicLogin, hasUnclearHost } from '../../core/std/basic-login.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
@@ -56,17 +55,22 @@ function folderPlace(folder: string, { signal }: Limits): Place {
     name: folder,
     get: async (path, from = 0) => {
       try {
-        const file = await realPathInStore(folder, path);
-        // Reading a pipe would never end.
-        if (!(await stat(file)).isFile()) throw new UsageError(`${join(folder, path)} is not a regular file`);
-        await (await open(file)).close();
-        return { from, bytes: createReadStream(file, { start: from, signal }) };
+        return { from, bytes: (await openInStore(folder, path)).createReadStream({ start: from, signal }) };
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
         throw error;
       }
     },
   };
+}
+
+/** The file can change after the check of its path. A pipe would never end. */
+async function openInStore(folder: string, path: string): Promise<FileHandle> {
+  const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
+  const file = await open(await realPathInStore(folder, path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+  if ((await file.stat()).isFile()) return file;
+  await file.close();
+  throw new UsageError(`${join(folder, path)} is not a regular file`);
 }
 
 /** An attacker who can write to a store can add links to the files of its readers, such as keys. @throws UsageError for such a link */

@@ -105,7 +105,8 @@ async function verifyTarget(place: Place, target: TargetFile, file: string): Pro
     await target.verify(createReadStream(file));
   } catch (error) {
     await rm(file, { force: true });
-    throw new Error(`${place.name} sent a wrong ${target.path}: ${(error as Error).message}`, { cause: error });
+    // Every host can read the message. With the actual hash, a store could learn what a redirect has led to.
+    throw new Error(`${place.name} sent a wrong ${target.path}: it does not have the signed hash`, { cause: error });
   }
 }
 

@@ -148,7 +148,7 @@ describe('an installation', () => {
       };
       write();
     });
-    await assertFails(/sent a wrong 1-25-2\/linux-x64.tar.zst: Expected hash/);
+    await assertFails(/sent a wrong 1-25-2\/linux-x64.tar.zst: it does not have the signed hash$/);
     answer = serveFile;
     await assertInstalled();
   });
