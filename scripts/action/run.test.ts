@@ -43,6 +43,8 @@ interface Runner {
   readonly readOnly?: boolean;
   /** The target of a link that the pull request adds as link.yaml. */
   readonly link?: string;
+  /** Bash commands that add further entries. */
+  readonly script?: string;
   readonly env?: Readonly<Record<string, string>>;
   /** Further files of the checkout. */
   readonly files?: Readonly<Record<string, string>>;
@@ -60,6 +62,7 @@ function run(
     readOnly = false,
     link,
     links = {},
+    script,
     env: more = {},
     files = {},
   }: Runner = {},
@@ -105,6 +108,7 @@ function run(
     writeFileSync(join(cwd, name), text);
   }
   for (const [name, target] of Object.entries(links)) symlinkSync(target, join(cwd, name));
+  if (script !== undefined) execFileSync('bash', ['-c', script], { cwd });
   mkdirSync(join(cwd, 'bin'));
   const gh = `#!/bin/sh\necho "$*" >>"${cwd}/calls"\necho "$GH_HOST $GH_ENTERPRISE_TOKEN" >"${cwd}/host"\ncase "$*" in *--paginate*) echo "${existing}" ;; *) ${readOnly ? 'echo 403 >&2; exit 1; ' : ''}for a; do case $a in body=@*) cp "\${a#body=@}" "${cwd}/body" ;; esac; done ;; esac\n`;
   writeFileSync(join(cwd, 'bin/gh'), gh, { mode: 0o755 });
@@ -269,6 +273,14 @@ test('action: a link whose absolute path is too long for realpath is not followe
   });
   assert.equal(status, 2);
   assert.match(summary, /cannot read fairway\.yml: .*ENAMETOOLONG/);
+});
+
+test('action: a name that is not UTF-8 is not mistaken for a link with its decoded name', () => {
+  const { stderr, summary } = run(rules, {
+    script: String.raw`touch $'\xff'; ln -s $'\xff' fairway.yml`,
+    links: { '\uFFFD': secret },
+  });
+  assert.match(summary, /leads out of the checkout/, stderr);
 });
 
 test('action: links inside the checkout are followed, and links that are not read do no harm', () => {

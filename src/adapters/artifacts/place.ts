@@ -1,11 +1,12 @@
 // Reads files of a store: a web server or a folder.
 
 import { constants, type FileHandle, open, realpath } from 'node:fs/promises';
-import { join, sep } from 'node:path';
+import { join } from 'node:path';
 import { basicLogin, hasUnclearHost } from '../../core/std/basic-login.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
 import { trustMachineRoots } from '../node/machine-roots.ts';
+import { realPathBelow } from '../node/path-below.ts';
 
 export interface Place {
   /** For messages. */
@@ -75,8 +76,9 @@ async function openInStore(folder: string, path: string): Promise<FileHandle> {
 
 /** An attacker who can write to a store can add links to the files of its readers, such as keys. @throws UsageError for such a link */
 export async function realPathInStore(folder: string, path: string): Promise<string> {
-  const [top, real] = [await realpath(folder), await realpath(join(folder, path))];
-  if (join(real, sep).startsWith(join(top, sep))) return real;
+  const top = await realpath(folder);
+  const inner = realPathBelow(top, await realpath(join(folder, path)));
+  if (inner !== undefined) return join(top, inner);
   throw new UsageError(`${join(folder, path)} leads out of the store`, {
     hint: 'remove the link, and check who can write to the store',
   });

@@ -52,6 +52,14 @@ test('publish does not write into a folder outside of the store', async () => {
   assert.deepEqual(fs.readdirSync(join(cwd, 'private')), ['secret']);
 });
 
+test('a name that is not UTF-8 is not mistaken for a link with its decoded name', async () => {
+  const { cwd, publish } = copy();
+  const script = String.raw`mkdir $'\xff'; touch $'\xff/secret'; ln -s $'../\xff/secret' metadata/2.root.json`;
+  execFileSync('bash', ['-c', script], { cwd: join(cwd, 'store') });
+  fs.symlinkSync('../private', join(cwd, 'store/\uFFFD'));
+  assert.match((await publish()).stderr, /leads out of the store/);
+});
+
 for (const [what, create, expected] of [
   ['a pipe', (path: string) => void execFileSync('mkfifo', [path]), /is not a regular file/],
   ['a huge file', (path: string) => fs.writeFileSync(path, Buffer.alloc(2 ** 24 + 1)), /has more than \d+ bytes/],

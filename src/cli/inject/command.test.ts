@@ -486,8 +486,8 @@ test('a duplicate key of one character gets a warning', async () => {
 
 test('the pods of a PodList get the proxy, also without a kind', async () => {
   const item = readYaml(pod()) as object;
-  const items = [item, { ...item, apiVersion: undefined, kind: undefined }];
+  const items = [item, { ...item, apiVersion: undefined, kind: undefined }, { ...item, apiVersion: undefined }];
   const stdin = JSON.stringify({ apiVersion: 'v1', kind: 'PodList', items });
   const { stderr } = await capture(['inject', ...image, '-'], { stdin, cwd: folder });
-  assert.match(stderr, /2 of 2 workloads injected/);
+  assert.match(stderr, /3 of 3 workloads injected/);
 });

@@ -1,7 +1,8 @@
 // Keeps reads inside the checkout that FAIRWAY_CHECKOUT names. A pull request can turn a file into a link to a secret of the CI job, such as the
 // token in .git/config, and an error message would then quote it.
 import { realpathSync } from 'node:fs';
-import { isAbsolute, relative, resolve, sep } from 'node:path';
+import { join, resolve, sep } from 'node:path';
+import { pathBelow, realPathBelow } from '../../adapters/node/path-below.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import type { Io } from './io.ts';
 
@@ -15,9 +16,10 @@ export function pathToRead(path: string, { cwd, env }: Pick<Io, 'cwd' | 'env'>, 
   const checkout = env['FAIRWAY_CHECKOUT'];
   if (!checkout) return target;
   const top = realTop(resolve(cwd, checkout));
-  if (![top, resolve(cwd, checkout)].some((folder) => stepsBelow(folder, resolve(cwd, path)))) return target;
-  const real = realpathSync.native(target);
-  if (stepsBelow(top, real)?.every((name) => name.toLowerCase() !== '.git') === true) return real;
+  const tops = [top, resolve(cwd, checkout)];
+  if (tops.every((folder) => pathBelow(folder, resolve(cwd, path)) === undefined)) return target;
+  const inner = realPathBelow(top, realpathSync.native(target));
+  if (inner !== undefined && !inner.toLowerCase().split(sep).includes('.git')) return join(top, inner);
   throw new UsageError(`cannot read ${path}: it leads out of the checkout or into .git`, {
     hint: 'replace the link with a copy of the file',
   });
@@ -29,11 +31,4 @@ function realTop(checkout: string): string {
   } catch (cause) {
     throw new UsageError(`there is no folder ${checkout}`, { cause, hint: 'correct FAIRWAY_CHECKOUT' });
   }
-}
-
-/** The names from the folder down to the path; undefined if the path is not in the folder. */
-function stepsBelow(folder: string, path: string): readonly string[] | undefined {
-  const inner = relative(folder, path);
-  const names = inner.split(sep);
-  return names[0] === '..' || isAbsolute(inner) ? undefined : names;
 }

@@ -100,8 +100,9 @@ test("many named files take turns, and the workload's own are polled every secon
   assert.equal(countRead(), 1000);
 });
 
-test("slow named files are read in a share of the time, and the workload's own at once", async () => {
-  const paths = Array.from({ length: 100 }, (_, i) => `/tenant/${i}.pem`);
+/** Each read blocks for 20 ms. */
+function slowFiles(count: number, stamp?: () => string) {
+  const paths = Array.from({ length: count }, (_, i) => `/tenant/${i}.pem`);
   const fake = fakeHost({ files: { ...first, ...Object.fromEntries(paths.map((path) => [path, first['/c.pem']])) } });
   let blockedMs = 0;
   const read = (path: string) => {
@@ -109,12 +110,25 @@ test("slow named files are read in a share of the time, and the workload's own a
     return fake.files.read(path);
   };
   const clock = { ...fake.clock, nowMs: () => fake.clock.nowMs() + blockedMs };
-  const host = { ...fake, clock, files: { ...fake.files, read } };
+  const host = { ...fake, clock, files: { ...fake.files, read, stamp: stamp ?? fake.files.stamp } };
   const secrets = watchFiles({ host, log: () => {}, debounceMs: 100, changed: () => {} });
   const countRead = (): number => paths.filter((path) => secrets.roots(path, path) !== undefined).length;
+  return { advance: fake.advance, secrets, countRead, blockedMs: () => blockedMs };
+}
+
+test("slow named files are read in a share of the time, and the workload's own at once", async () => {
+  const { advance, secrets, countRead, blockedMs } = slowFiles(100);
   assert.deepEqual([countRead(), secrets.pair(pairFiles)?.kind], [11, 'pair']);
-  await fake.advance(4000);
-  assert.ok(blockedMs < 1500, `${blockedMs}`);
-  await fake.advance(60_000);
+  await advance(4000);
+  assert.ok(blockedMs() < 1500, `${blockedMs()}`);
+  await advance(60_000);
   assert.equal(countRead(), 100);
+});
+
+test('slow files that always change take turns', async () => {
+  let changes = 0;
+  const { advance, countRead } = slowFiles(30, () => `${changes++}`);
+  assert.ok(countRead() < 30);
+  await advance(10_000);
+  assert.equal(countRead(), 30);
 });

@@ -38,6 +38,7 @@ interface WatchedFiles {
   /** Identifies the version of the files. Undefined: they are read again at the next poll. */
   stamp: string | undefined;
   lastResult: Secret | string;
+  readAtMs: number;
   /** The last valid content. */
   secret: Secret | undefined;
 }
@@ -71,7 +72,7 @@ export function watchFiles(options: FileWatchOptions): FileSecrets {
 }
 
 function firstLoad(context: Context, paths: readonly string[], read: WatchedFiles['read']): WatchedFiles {
-  const files: WatchedFiles = { paths, read, stamp: undefined, lastResult: '', secret: undefined };
+  const files: WatchedFiles = { paths, read, stamp: undefined, lastResult: '', readAtMs: -1, secret: undefined };
   load(context, files);
   return files;
 }
@@ -85,7 +86,8 @@ function poll(options: FileWatchOptions, { own, named }: Watched): () => void {
     const polled = [...own.values(), ...named.values().drop(start).take(namedPerPoll)];
     const stale = polled.filter((files) => files.stamp !== stampOf(host, files.paths));
     cancel = host.clock.after(stale.length === 0 ? pollEveryMs : debounceMs, () => {
-      const results = stale.map((files) => load(options, files));
+      // Files that always change must not use up the time of the others.
+      const results = stale.toSorted((a, b) => a.readAtMs - b.readAtMs).map((files) => load(options, files));
       if (results.includes(true)) changed();
       check();
     });
@@ -102,6 +104,7 @@ function load({ host, log }: Context, files: WatchedFiles): boolean {
   const stamp = stampOf(host, files.paths);
   const result = files.read();
   if (result === undefined) return false;
+  files.readAtMs = host.clock.nowMs();
   const isNew = result !== files.lastResult && JSON.stringify(result) !== JSON.stringify(files.lastResult);
   files.lastResult = result;
   files.stamp = isNew ? undefined : stamp;

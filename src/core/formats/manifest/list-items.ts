@@ -8,7 +8,9 @@ export function listItems(object: JsonObject): readonly JsonValue[] | undefined 
   if (!isListKind(listKind) || !Array.isArray(items)) return undefined;
   const kind = itemKind(listKind);
   if (kind === undefined) return items;
-  return items.map((item) => (isObject(item) && item['kind'] === undefined ? { apiVersion, kind, ...item } : item));
+  return items.map((item) =>
+    isObject(item) ? { ...item, apiVersion: item['apiVersion'] ?? apiVersion, kind: item['kind'] ?? kind } : item,
+  );
 }
 
 export function isListKind(kind: string | undefined): kind is string {

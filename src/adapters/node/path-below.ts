@@ -1,0 +1,15 @@
+// Checks where links lead that an attacker may have written, such as those of a pull request or of an artifact store.
+import { isAbsolute, relative, sep } from 'node:path';
+
+/** Like `pathBelow`, for two results of `realpath`. Also undefined if opening that path could follow a link. */
+export function realPathBelow(realFolder: string, realPath: string): string | undefined {
+  const inner = pathBelow(realFolder, realPath);
+  // Node decodes bytes that are not UTF-8 to this character. The result then names another file, which can be a link.
+  return inner?.includes('\uFFFD') === true ? undefined : inner;
+}
+
+/** The path relative to the folder, without following links. Undefined if it is not in the folder. */
+export function pathBelow(folder: string, path: string): string | undefined {
+  const inner = relative(folder, path);
+  return inner.split(sep)[0] === '..' || isAbsolute(inner) ? undefined : inner;
+}
