@@ -100,13 +100,14 @@ test("many named files take turns, and the workload's own are polled every secon
   assert.equal(countRead(), 1000);
 });
 
-/** Each read blocks for 20 ms. */
+/** The tenant's files are large, and each read of one blocks for 20 ms. */
 function slowFiles(count: number, stamp?: () => string) {
   const paths = Array.from({ length: count }, (_, i) => `/tenant/${i}.pem`);
   const fake = fakeHost({ files: { ...first, ...Object.fromEntries(paths.map((path) => [path, first['/c.pem']])) } });
   let blockedMs = 0;
-  const read = (path: string) => {
-    blockedMs += 20;
+  const read = (path: string, maxBytes = 0) => {
+    if (path.startsWith('/tenant/') && maxBytes < 2_000_000) return undefined;
+    if (path.startsWith('/tenant/')) blockedMs += 20;
     return fake.files.read(path);
   };
   const clock = { ...fake.clock, nowMs: () => fake.clock.nowMs() + blockedMs };
@@ -116,16 +117,16 @@ function slowFiles(count: number, stamp?: () => string) {
   return { advance: fake.advance, secrets, countRead, blockedMs: () => blockedMs };
 }
 
-test("slow named files are read in a share of the time, and the workload's own at once", async () => {
+test('large named files are read in a share of the time, and small ones at once', async () => {
   const { advance, secrets, countRead, blockedMs } = slowFiles(100);
-  assert.deepEqual([countRead(), secrets.pair(pairFiles)?.kind], [11, 'pair']);
+  assert.deepEqual([countRead(), secrets.pair(pairFiles, 'named')?.kind], [11, 'pair']);
   await advance(4000);
   assert.ok(blockedMs() < 1500, `${blockedMs()}`);
   await advance(60_000);
   assert.equal(countRead(), 100);
 });
 
-test('slow files that always change take turns', async () => {
+test('large files that always change take turns', async () => {
   let changes = 0;
   const { advance, countRead } = slowFiles(30, () => `${changes++}`);
   assert.ok(countRead() < 30);

@@ -30,6 +30,8 @@ const pollEveryMs = 1000;
 const namedPerPoll = 50;
 /** Paths are untrusted, because any team's DestinationRule can name one. The limit is four times that of a Secret. */
 const maxBytes = 4 * 2 ** 20;
+/** A larger file can take 20 ms, and a tenant can name it thousands of times. Usual certificates are smaller, so they never wait for those. */
+const smallBytes = 2 ** 14;
 
 interface WatchedFiles {
   readonly paths: readonly string[];
@@ -52,13 +54,13 @@ interface Watched {
 export function watchFiles(options: FileWatchOptions): FileSecrets {
   const { host } = options;
   const watched: Watched = { own: new Map(), named: new Map() };
-  // One large file takes 20 ms, and a tenant can name thousands.
-  const [readRoots, ofNamed] = [rootsReader(host), timeShare(host.clock)];
+  const [readRoots, ofLarge] = [rootsReader(host), timeShare(host.clock)];
+  const isLarge = (path: string) => host.files.read(path, smallBytes) === undefined && host.files.exists(path);
   let stop: (() => void) | undefined;
   const secretOf = (name: string | undefined, paths: readonly string[], read: WatchedFiles['read']) => {
     const [list, key] = name === undefined ? [watched.own, paths.join('~')] : [watched.named, name];
     const files = list.getOrInsertComputed(key, () =>
-      firstLoad(options, paths, name === undefined ? read : () => ofNamed(read)),
+      firstLoad(options, paths, () => (name !== undefined && paths.some(isLarge) ? ofLarge(read) : read())),
     );
     stop ??= poll(options, watched);
     return files.secret;
