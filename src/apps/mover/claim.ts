@@ -4,16 +4,23 @@ import { claimedMetadata, type Metadata, type Pod, recordKey, recordOf } from '.
 import { TransientError } from '../../core/std/errors.ts';
 import type { PodClient } from './pod-client.ts';
 
+/** A call that takes over needs longer than this to replace a proxy. */
+const validMs = 3000;
+
 export class Claim {
   readonly id: string = crypto.randomUUID();
   readonly #pod: PodClient;
+  readonly #nowMs: () => number;
   #isTaken = false;
   /** The record without the ID that this call has written, or has tried to; null removes the record. */
   #released: string | null | undefined;
   #resourceVersion: string | undefined;
+  /** When the last request began that has shown this call as the owner. */
+  #confirmedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(pod: PodClient) {
+  constructor(pod: PodClient, nowMs: () => number) {
     this.#pod = pod;
+    this.#nowMs = nowMs;
   }
 
   /** Whether another call has taken over. It may have finished already. */
@@ -36,10 +43,27 @@ export class Claim {
    * @throws TransientError if the record has changed since
    */
   async confirm({ metadata }: Pod): Promise<void> {
+    const beganMs = this.#nowMs();
     const present = (await this.#pod.read())?.metadata;
     if (present?.annotations?.[recordKey] !== metadata.annotations?.[recordKey])
       throw new TransientError(`something else changes the annotation ${recordKey}`);
     this.#resourceVersion = present?.resourceVersion;
+    this.#confirmedMs = beganMs;
+  }
+
+  /**
+   * Call it before each request that changes a proxy. Unlike the API server, a proxy cannot reject a late request, and its port may
+   * belong to its successor by then.
+   * @throws TransientError if another call has taken over
+   */
+  async renew(): Promise<void> {
+    // After two late answers, the API server is slow for all calls.
+    for (let reads = 0; reads < 2 && this.#nowMs() - this.#confirmedMs > validMs; reads++) {
+      const beganMs = this.#nowMs();
+      const pod = await this.#pod.read();
+      if (pod === undefined || this.isLost(pod)) throw new TransientError('another call has taken over the move');
+      this.#confirmedMs = beganMs;
+    }
   }
 
   /** With this metadata, the API server rejects a patch if the pod has changed since `confirm`. */

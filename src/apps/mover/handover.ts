@@ -47,7 +47,7 @@ export class Handover {
     this.#context = context;
     this.#move = move;
     this.#pod = new PodClient(context, move);
-    this.#claim = new Claim(this.#pod);
+    this.#claim = new Claim(this.#pod, context.nowMs);
     this.#changes = new PodChanges(this.#pod, this.#claim, move, context.nowMs);
     this.#watch = new PodWatch((...request) => this.#pod.request(...request), context, move);
     this.#began.set('call', context.nowMs());

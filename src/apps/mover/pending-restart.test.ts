@@ -31,6 +31,8 @@ for (const [restartedMs, isSent] of [
         injected: pod,
       };
       const client = new PodClient({ cluster, podHttp }, move);
-      await new PodChanges(client, new Claim(client), move, () => 2).act(step, pod);
+      const claim = new Claim(client, () => 2);
+      await claim.confirm(pod);
+      await new PodChanges(client, claim, move, () => 2).act(step, pod);
       assert.equal(methods.includes('POST'), isSent);
     });

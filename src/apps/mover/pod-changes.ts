@@ -35,7 +35,7 @@ import { mostAttempts, type PodClient } from './pod-client.ts';
 import { endProxy, restartProxy, retire } from './proxy-requests.ts';
 
 export class PodChanges {
-  readonly #pod: PodClient;
+  readonly #pod: Pick<PodClient, 'request' | 'patch'>;
   readonly #claim: Claim;
   readonly #move: PodMove;
   readonly #nowMs: () => number;
@@ -51,7 +51,13 @@ export class PodChanges {
   #wasRelabelled = false;
 
   constructor(pod: PodClient, claim: Claim, move: PodMove, nowMs: () => number) {
-    this.#pod = pod;
+    this.#pod = {
+      patch: (...change) => pod.patch(...change),
+      request: async (method, ...rest) => {
+        if (method === 'POST') await claim.renew();
+        return await pod.request(method, ...rest);
+      },
+    };
     this.#claim = claim;
     this.#move = move;
     this.#nowMs = nowMs;

@@ -79,6 +79,24 @@ test('a call that stood still while its pod went back changes nothing more, and 
   assert.deepEqual([results, pod.open, pod.version], [['taken-over', 'skipped'], [15000], version]);
 });
 
+for (const revision of ['old', 'new'])
+  test(`a call whose answer arrives after a whole move to ${revision} changes no proxy`, async () => {
+    for (let moment = 1, hasMet = true; hasMet; moment++) {
+      const pod = new SimulatedPod();
+      const context = pod.context();
+      let [answers, later]: [number, unknown] = [0, undefined];
+      const send: typeof context.cluster.send = async (request) => {
+        const answer = await context.cluster.send(request);
+        if (pod.bridges > 0 && ++answers === moment)
+          later = await movePod(pod.context(), moveTo(pod, revision), () => {});
+        return answer;
+      };
+      await movePod({ ...context, cluster: { ...context.cluster, send } }, pod.move, () => {});
+      hasMet = later !== undefined;
+      assert.deepEqual(pod.open, [15000], `moment ${moment}`);
+    }
+  });
+
 for (const image of ['proxyv2:third', 'proxyv2:new'])
   test(`a second move to ${image} that is interrupted and then fails leaves the metadata of the first`, async () => {
     const faults = { bridgeDiesAtMs: Number.POSITIVE_INFINITY };
