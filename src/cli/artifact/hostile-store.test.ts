@@ -5,7 +5,10 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import type { Io } from '../shared/io.ts';
 import { capture } from '../testing/capture.ts';
+import { readRepository } from './repository/read.ts';
+import { writeSnapshot } from './repository/write.ts';
 import { artifact, publishOne, signing } from './testing/published.ts';
 
 const top = fs.mkdtempSync(join(tmpdir(), 'fairway-hostile-'));
@@ -35,6 +38,13 @@ for (const place of [fs.symlinkSync, fs.copyFileSync])
     assert.notEqual((await publish()).code, 0);
     assert.doesNotMatch(fs.readFileSync(metadata('timestamp.json'), 'utf8'), /secret/);
   });
+
+test('a list that is replaced by another file after its check is not hashed', async () => {
+  const { cwd, secret, metadata } = copy();
+  const repository = await readRepository({ store: 'store', keys: 'keys' }, { cwd, env: {} } as Io);
+  fs.copyFileSync(secret, metadata(`${repository.versions.targets}.targets.json`));
+  await assert.rejects(writeSnapshot(repository, Date.now()), /does not return it/);
+});
 
 test('publish does not write through a link with the name of a temporary file', async () => {
   const { secret, metadata, publish } = copy();

@@ -55,7 +55,9 @@ export async function writeTargets(signing: Signing, files: TargetFiles, nowMs: 
 export async function writeSnapshot({ store, keys, root, versions }: Signing, nowMs: number): Promise<void> {
   const version = versions.snapshot + 1;
   // After a restore from a backup, a version is used again. Without the hash, machines would keep the old list with that version.
-  const list = await readText(store, `${versions.targets}.targets`);
+  const list = await readIfValid(store, `${versions.targets}.targets`, (json) =>
+    Metadata.fromJSON(MetadataKind.Targets, json),
+  );
   if (list === undefined) throw notStored(store, pathOf(`${versions.targets}.targets`));
   const hashes = { sha256: sha256Hex(encodeUtf8(list)) };
   const meta = { 'targets.json': new MetaFile({ version: versions.targets, hashes }) };
@@ -79,15 +81,23 @@ async function putTimestamp(store: Store, version: number, text: string): Promis
   const newest = await newestFrom(store, version, 'snapshot');
   if (newest <= version && isStored) return;
   if (newest <= version) throw notStored(store, pathOf('timestamp'));
-  const copy = asTimestamp(await readText(store, `${newest}.timestamp`));
+  const copy = await readIfValid(store, `${newest}.timestamp`, (json) =>
+    Metadata.fromJSON(MetadataKind.Timestamp, json),
+  );
   if (copy !== undefined) await putTimestamp(store, newest, copy);
   throw conflict(store, `${newest}.snapshot`);
 }
 
-/** Undefined for any other text. With a redirect, a store could otherwise get whatever this machine can read. */
-function asTimestamp(text = ''): string | undefined {
+/** The text, if it is metadata of the expected role. With a redirect, a store could otherwise get whatever this machine can read, or its hash. */
+async function readIfValid(
+  store: Store,
+  name: string,
+  parse: (json: ReturnType<AnyMetadata['toJSON']>) => unknown,
+): Promise<string | undefined> {
+  const text = await readText(store, name);
   try {
-    return contentOf(Metadata.fromJSON(MetadataKind.Timestamp, JSON.parse(text))).text;
+    parse(JSON.parse(text ?? ''));
+    return text;
   } catch {
     return undefined;
   }
