@@ -137,8 +137,7 @@ test('a resource is absent until the server serves it', async () => {
 
 test('a resource is not absent after its watch has resumed', async () => {
   const resumed: Turn = { expect: 'WATCH rv=100', reply: (response) => void response.end(bookmark) };
-  const bookmark = '{"type":"BOOKMARK","object":{"metadata":{"resourceVersion":"100"}}}\n';
-  const script = [list, { expect: 'WATCH rv=100', reply: status(404) }, resumed, { ...last, expect: 'WATCH rv=100' }];
+  const script = [list, { expect: 'WATCH rv=100', reply: status(404) }, resumed, { ...last, expect: 'WATCH rv=180' }];
   const { done, follower, absences } = await play(script);
   await done;
   follower.stop();

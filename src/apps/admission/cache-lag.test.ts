@@ -18,7 +18,12 @@ test('only a lag of Services can hide a Service, and only a new one', () => {
 
 const [deployments, sets, revisions] = ['deployments.apps', 'replicasets.apps', 'controllerrevisions.apps'];
 const owner = (kind: string, atMs?: number, group = 'apps') => ({
-  ...{ group, kind, namespace: 'shop', name: 'web', uid: kind, createdMs: 0 },
+  group,
+  kind,
+  namespace: 'shop',
+  name: 'web',
+  uid: kind,
+  createdMs: 0,
   ...(atMs !== undefined && { stamp: { atMs } }),
 });
 const stamped = [owner('ReplicaSet', 1), owner('Deployment', 1)];
