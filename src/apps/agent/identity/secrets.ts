@@ -60,7 +60,11 @@ function secretOf(sources: SecretSources, name: string): Secret | undefined {
     case 'key-pair':
       return sources.files.pair({ chain: resource.certificate, key: resource.key }, name);
     case 'root-file':
-      return withCrl(sources, sources.files.roots(resource.path, name));
+      // The system's roots are large and often named, so they must not wait for the files of a tenant.
+      return withCrl(
+        sources,
+        sources.files.roots(resource.path, systemFiles.includes(resource.path) ? undefined : name),
+      );
     case 'system-roots':
       return systemRoots(sources);
     case 'malformed':
