@@ -65,7 +65,7 @@ function folderPlace(folder: string, { signal }: Limits): Place {
   };
 }
 
-/** The file can change after the check of its path. A pipe would never end. */
+/** Opens only regular files. An attacker can replace the file with a link or a pipe after its path has been checked. */
 async function openInStore(folder: string, path: string): Promise<FileHandle> {
   const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
   const file = await open(await realPathInStore(folder, path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);

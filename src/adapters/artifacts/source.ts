@@ -105,7 +105,7 @@ async function verifyTarget(place: Place, target: TargetFile, file: string): Pro
     await target.verify(createReadStream(file));
   } catch (error) {
     await rm(file, { force: true });
-    // Every host can read the message. With the actual hash, a store could learn what a redirect has led to.
+    // The message is public, so it omits the actual hash. A hostile store could redirect the download to a secret, and guess it from that hash.
     throw new Error(`${place.name} sent a wrong ${target.path}: it does not have the signed hash`, { cause: error });
   }
 }

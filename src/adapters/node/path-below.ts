@@ -1,7 +1,7 @@
-// Checks where links lead that an attacker may have written, such as those of a pull request or of an artifact store.
+// Checks that a path is inside a folder. A pull request or an artifact store can contain links that lead out of it.
 import { isAbsolute, relative, sep } from 'node:path';
 
-/** Like `pathBelow`, for two results of `realpath`. Also undefined if opening that path could follow a link. */
+/** Like `pathBelow`, for two results of `realpath`. Also undefined if a name in the path is not UTF-8. */
 export function realPathBelow(realFolder: string, realPath: string): string | undefined {
   const inner = pathBelow(realFolder, realPath);
   // Node decodes bytes that are not UTF-8 to this character. The result then names another file, which can be a link.

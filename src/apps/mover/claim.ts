@@ -15,7 +15,7 @@ export class Claim {
   /** The record without the ID that this call has written, or has tried to; null removes the record. */
   #released: string | null | undefined;
   #resourceVersion: string | undefined;
-  /** When the last request began that has shown this call as the owner. */
+  /** The start of the last read that confirmed this claim. */
   #confirmedMs = Number.NEGATIVE_INFINITY;
 
   constructor(pod: PodClient, nowMs: () => number) {
@@ -57,7 +57,7 @@ export class Claim {
    * @throws TransientError if another call has taken over
    */
   async renew(): Promise<void> {
-    // After two late answers, the API server is slow for all calls.
+    // Two slow reads in a row mean that the API server is slow for other calls too. More reads would only block the move.
     for (let reads = 0; reads < 2 && this.#nowMs() - this.#confirmedMs > validMs; reads++) {
       const beganMs = this.#nowMs();
       const pod = await this.#pod.read();

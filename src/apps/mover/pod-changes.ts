@@ -51,6 +51,7 @@ export class PodChanges {
   #wasRelabelled = false;
 
   constructor(pod: PodClient, claim: Claim, move: PodMove, nowMs: () => number) {
+    // Only POST requests change a proxy.
     this.#pod = {
       patch: (...change) => pod.patch(...change),
       request: async (method, ...rest) => {

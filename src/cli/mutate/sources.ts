@@ -85,6 +85,7 @@ async function filesAt(written: string, io: Io): Promise<readonly string[]> {
   if (written === '') throw new UsageError('a path is empty', { hint: 'write . for the current folder' });
   const path = followLinks(written, io.cwd);
   const isFolder = statOf(path, io.cwd).isDirectory();
+  // This throws if a link leads out of the checkout, before the folder is listed.
   pathToRead(written, io, resolve(io.cwd, path));
   if (!isFolder) return [path];
   const { filesBelow } = await import('./walk.ts');

@@ -30,7 +30,7 @@ const pollEveryMs = 1000;
 const namedPerPoll = 50;
 /** Paths are untrusted, because any team's DestinationRule can name one. The limit is four times that of a Secret. */
 const maxBytes = 4 * 2 ** 20;
-/** A larger file can take 20 ms, and a tenant can name it thousands of times. Usual certificates are smaller, so they never wait for those. */
+/** Named files above this size share a limited time, because reading one can take 20 ms. Usual certificates are smaller, and are read at once. */
 const smallBytes = 2 ** 14;
 
 interface WatchedFiles {
@@ -54,13 +54,14 @@ interface Watched {
 export function watchFiles(options: FileWatchOptions): FileSecrets {
   const { host } = options;
   const watched: Watched = { own: new Map(), named: new Map() };
-  const [readRoots, ofLarge] = [rootsReader(host), timeShare(host.clock)];
+  const readRoots = rootsReader(host);
+  const withinShare = timeShare(host.clock);
   const isLarge = (path: string) => host.files.read(path, smallBytes) === undefined && host.files.exists(path);
   let stop: (() => void) | undefined;
   const secretOf = (name: string | undefined, paths: readonly string[], read: WatchedFiles['read']) => {
     const [list, key] = name === undefined ? [watched.own, paths.join('~')] : [watched.named, name];
     const files = list.getOrInsertComputed(key, () =>
-      firstLoad(options, paths, () => (name !== undefined && paths.some(isLarge) ? ofLarge(read) : read())),
+      firstLoad(options, paths, () => (name !== undefined && paths.some(isLarge) ? withinShare(read) : read())),
     );
     stop ??= poll(options, watched);
     return files.secret;
@@ -88,7 +89,7 @@ function poll(options: FileWatchOptions, { own, named }: Watched): () => void {
     const polled = [...own.values(), ...named.values().drop(start).take(namedPerPoll)];
     const stale = polled.filter((files) => files.stamp !== stampOf(host, files.paths));
     cancel = host.clock.after(stale.length === 0 ? pollEveryMs : debounceMs, () => {
-      // Files that always change must not use up the time of the others.
+      // The file that has waited longest goes first. Otherwise files that always change would use up the time.
       const results = stale.toSorted((a, b) => a.readAtMs - b.readAtMs).map((files) => load(options, files));
       if (results.includes(true)) changed();
       check();

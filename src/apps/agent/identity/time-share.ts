@@ -10,6 +10,7 @@ const costFactor = 5;
 const burstMs = 200;
 
 export function timeShare(clock: Pick<HostClock, 'nowMs'>): TimeShare {
+  /** From this time on, the earlier work no longer counts. */
   let paidAtMs = 0;
   return (work) => {
     const startMs = clock.nowMs();

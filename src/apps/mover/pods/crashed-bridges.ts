@@ -8,7 +8,7 @@ import { moverKey } from '../../../core/workload/index.ts';
 import type { Cluster } from '../../../ports/cluster.ts';
 import { sendTo } from '../pod-client.ts';
 
-/** For changed pods, and again for the others while the watch is behind. Further pods wait for the next call. */
+/** Each call reads up to this number of changed pods. While the watch is behind, it reads the same number of other pods too. */
 const readsAtOnce = 20;
 
 type BridgedPod = Pick<IndexedObject['metadata'], 'uid' | 'namespace' | 'name'>;

@@ -88,7 +88,7 @@ async function putTimestamp(store: Store, version: number, text: string): Promis
   throw conflict(store, `${newest}.snapshot`);
 }
 
-/** The text, if it is metadata of the expected role. With a redirect, a store could otherwise get whatever this machine can read, or its hash. */
+/** The text, if it is metadata of the expected role. A hostile store can redirect to a secret, which must not be written back or hashed. */
 async function readIfValid(
   store: Store,
   name: string,

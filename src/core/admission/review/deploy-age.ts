@@ -21,7 +21,7 @@ export interface OwnerFacts {
   /** The newest creation among the ReplicaSets and ControllerRevisions of the topmost known owner. */
   readonly newestRolloutMs?: number;
   readonly end: ChainEnd;
-  /** The result of `mayLackDeploy`. */
+  /** A deploy can be missing, because a copy is behind; see `mayLackDeploy`. */
   readonly isBehind?: boolean;
 }
 
@@ -65,13 +65,13 @@ export function mayLackDeploy(facts: OwnerFacts, isBehind: (kind: OwnerKind) => 
   return isBehind(top) || (rolloutKind !== undefined && isBehind(rolloutKind));
 }
 
-/** If so, each deploy of the Deployment would change this ReplicaSet or create a newer one. */
+/** Whether the pod's ReplicaSet is the newest one of a Deployment, and has its stamp. The copy of ReplicaSets then shows each further deploy. */
 function isLatestReplicaSet({ chain: [set, top, above], newestRolloutMs = 0 }: OwnerFacts): boolean {
   if (set === undefined || top?.kind !== 'Deployment' || above !== undefined) return false;
   return set.stamp?.atMs === top.stamp?.atMs && newestRolloutMs <= set.createdMs;
 }
 
-/** The kind that the roll-outs above this owner of a pod may create. Jobs and ReplicationControllers have no roll-outs. */
+/** The kind of object that each roll-out creates, given the pod's direct owner. Jobs and ReplicationControllers have no roll-outs. */
 function rolloutKindOf({ group, kind }: OwnerKind): OwnerKind | undefined {
   if (group === 'batch' || group === '') return undefined;
   return { group: 'apps', kind: kind === 'ReplicaSet' ? kind : 'ControllerRevision' };
