@@ -8,6 +8,7 @@ import { type Fetcher, Updater } from 'tuf-js';
 import { DownloadHTTPError, DownloadLengthMismatchError } from 'tuf-js/dist/error.js';
 import { isObject, parseObject } from '../../core/std/json.ts';
 import { compareCodePoints } from '../../core/std/order.ts';
+import { readUpTo } from '../node/read-up-to.ts';
 import { metadataFolder } from './layout.ts';
 import { isAccessFailure, type Place } from './place.ts';
 
@@ -105,13 +106,8 @@ async function download(place: Place, name: string, maxBytes: number): Promise<B
   const part = await place.get(name);
   // tuf-js recognizes a missing file only by this class.
   if (part === undefined) throw new DownloadHTTPError(`${place.name} does not have ${name}`, 404);
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of part.bytes) {
-    bytes += chunk.length;
-    if (bytes > maxBytes) throw new DownloadLengthMismatchError(`${name} has more than ${maxBytes} bytes`);
-    chunks.push(chunk);
-  }
+  const chunks = await readUpTo(part.bytes, maxBytes);
+  if (chunks === undefined) throw new DownloadLengthMismatchError(`${name} has more than ${maxBytes} bytes`);
   const content = Buffer.concat(chunks);
   if (parseObject(content.toString()) === undefined) throw new Error(`${name} is not a JSON object`);
   return content;

@@ -1,16 +1,13 @@
 // Reads the body of an answer whose sender is not trusted to be brief.
 import { StringDecoder } from 'node:string_decoder';
 import { countPassedBytes } from '../node/garbage.ts';
+import { readUpTo } from '../node/read-up-to.ts';
 
 /** @throws RangeError if the body is longer than the limit */
 export async function readText(response: AsyncIterable<Buffer>, maxBytes: number): Promise<string> {
-  const chunks: Buffer[] = [];
-  let length = 0;
-  for await (const chunk of response) {
-    length += chunk.length;
-    if (length > maxBytes) throw new RangeError(`the response is longer than ${maxBytes} bytes`);
-    chunks.push(chunk);
-  }
+  const chunks = await readUpTo(response, maxBytes);
+  if (chunks === undefined) throw new RangeError(`the response is longer than ${maxBytes} bytes`);
+  const length = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
   countPassedBytes(length);
   return length > mostHeapBytes ? Buffer.concat(chunks).toString('utf8') : decodeInHeap(chunks);
 }
@@ -19,7 +16,7 @@ export async function readText(response: AsyncIterable<Buffer>, maxBytes: number
 const mostHeapBytes = 16 * 2 ** 20;
 
 /** Node stores the text of a buffer above 1 MB outside the heap. Only a full collection frees it there, so 60 MB of old pages would remain. */
-function decodeInHeap(chunks: readonly Buffer[]): string {
+function decodeInHeap(chunks: readonly Uint8Array[]): string {
   const decoder = new StringDecoder('utf8');
   return chunks.map((chunk) => decoder.write(chunk)).join('') + decoder.end();
 }

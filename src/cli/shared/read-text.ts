@@ -2,6 +2,7 @@
 import { createReadStream } from 'node:fs';
 import { lstat, readFile, readlink, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { readUpTo } from '../../adapters/node/read-up-to.ts';
 import type { TextFile } from '../../core/rollout/index.ts';
 import { SpecError, UsageError } from '../../core/std/errors.ts';
 import { pathToRead } from './checkout.ts';
@@ -82,12 +83,7 @@ async function readStdin(io: Io): Promise<Uint8Array> {
 const limitBytes = 2 ** 28;
 
 async function readAll(stream: AsyncIterable<unknown>, name: string): Promise<Uint8Array> {
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  for await (const chunk of stream) {
-    size += (chunk as Uint8Array).length;
-    if (size > limitBytes) throw new UsageError(`${name} has more than ${limitBytes} bytes`);
-    chunks.push(chunk as Uint8Array);
-  }
+  const chunks = await readUpTo(stream as AsyncIterable<Uint8Array>, limitBytes);
+  if (chunks === undefined) throw new UsageError(`${name} has more than ${limitBytes} bytes`);
   return Buffer.concat(chunks);
 }

@@ -1,6 +1,7 @@
 // Reads and creates the files in the folder `metadata` of a store, without verifying them. A name is like `2.snapshot`.
 import { randomUUID } from 'node:crypto';
 import { metadataFolder } from '../../../adapters/artifacts/index.ts';
+import { readUpTo } from '../../../adapters/node/read-up-to.ts';
 import { TransientError, UsageError } from '../../../core/std/errors.ts';
 import type { Store } from './store.ts';
 
@@ -15,13 +16,8 @@ const limitBytes = 2 ** 24;
 export async function readText(store: Store, name: string): Promise<string | undefined> {
   const part = await store.get(pathOf(name));
   if (part === undefined) return undefined;
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  for await (const chunk of part.bytes) {
-    size += chunk.length;
-    if (size > limitBytes) throw new UsageError(`${pathOf(name)} in ${store.name} has more than ${limitBytes} bytes`);
-    chunks.push(chunk);
-  }
+  const chunks = await readUpTo(part.bytes, limitBytes);
+  if (chunks === undefined) throw new UsageError(`${pathOf(name)} in ${store.name} has more than ${limitBytes} bytes`);
   return Buffer.concat(chunks).toString();
 }
 
