@@ -8,6 +8,11 @@ export interface PodRequest {
   readonly path: string;
   /** Gets the whole lines of a successful response as they arrive, so that it can have any length. The body is then only the rest. */
   readonly onLines?: ((text: string) => void) | undefined;
+  /**
+   * Runs when the connection is open. So the request cannot reach a process that starts later. If it rejects, nothing is sent, and the
+   * request rejects with the same error.
+   */
+  readonly beforeSend?: (() => Promise<void>) | undefined;
 }
 
 /** Returns responses of any status; rejects with a TransientError if there is none within a few seconds. */

@@ -79,3 +79,23 @@ test('an answer of any length can be read in whole lines', async (t) => {
   const response = await answering(t, ok(`${line.repeat(20_000)}rest`))({ ...request, onLines });
   assert.deepEqual([lines, response], [20_000, { status: 200, body: 'rest' }]);
 });
+
+test('beforeSend runs on the open connection, and its error stops the request', async (t) => {
+  const events: string[] = [];
+  t.mock.method(
+    PortForward.prototype,
+    'portForward',
+    (...[, , , , , toPod]: Parameters<PortForward['portForward']>) => {
+      events.push('opened');
+      toPod?.on('data', () => events.push('sent'));
+      return Promise.resolve({ addEventListener: () => {}, close: () => events.push('closed') });
+    },
+  );
+  const refusal = new Error('too late');
+  const beforeSend = async (): Promise<void> => {
+    events.push(await setImmediate('asked'));
+    throw refusal;
+  };
+  await assert.rejects(podHttp(new KubeConfig())({ ...request, beforeSend }), (error) => error === refusal);
+  assert.deepEqual(events, ['opened', 'asked', 'closed']);
+});

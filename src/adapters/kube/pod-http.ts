@@ -13,28 +13,26 @@ import { countPassedBytes } from '../node/garbage.ts';
 import { readText } from './read-text.ts';
 import { takeTurns } from './take-turns.ts';
 
-/** @param timeoutMs for opening the connection and the answer together */
+/** @param timeoutMs for opening the connection and the answer together. It begins again after `beforeSend`. */
 export function podHttp(config: KubeConfig, timeoutMs = 10_000): PodHttp {
   const waitForTurn = takeTurns();
   return async (request) => {
     const client = await import('@kubernetes/client-node');
     const [fromPod, toPod, problems] = [new PassThrough(), new PassThrough(), new PassThrough()];
-    const signal = AbortSignal.timeout(timeoutMs);
-    const { namespace, pod, port } = request;
+    let signal = AbortSignal.timeout(timeoutMs);
+    const fail = (cause: unknown) => Promise.reject(failureOf(request, cause, signal.aborted));
+    const { namespace, pod, port, beforeSend } = request;
+    const open = () => new client.PortForward(config).portForward(namespace, pod, [port], fromPod, problems, toPod);
+    const socket = await within(signal, repeatRefused(open)).catch(fail);
+    const failed = failureIn(problems);
+    failed.catch(() => undefined);
+    socket.addEventListener('close', () => problems.end());
+    readInTurns(socket, (resume) => waitForTurn(namespace, resume));
     try {
-      const open = () => new client.PortForward(config).portForward(namespace, pod, [port], fromPod, problems, toPod);
-      const socket = await within(signal, repeatRefused(open));
-      const failed = failureIn(problems);
-      socket.addEventListener('close', () => problems.end());
-      readInTurns(socket, (resume) => waitForTurn(namespace, resume));
-      try {
-        return await Promise.race([exchange(request, join(fromPod, toPod), signal), failed]);
-      } finally {
-        failed.catch(() => undefined);
-        socket.close();
-      }
-    } catch (cause) {
-      throw failureOf(request, cause, signal.aborted);
+      if (beforeSend !== undefined) signal = await beforeSend().then(() => AbortSignal.timeout(timeoutMs));
+      return await Promise.race([exchange(request, join(fromPod, toPod), signal), failed]).catch(fail);
+    } finally {
+      socket.close();
     }
   };
 }

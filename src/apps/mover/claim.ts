@@ -7,6 +7,9 @@ import type { PodClient } from './pod-client.ts';
 /** A call that takes over needs longer than this to replace a proxy. */
 const validMs = 3000;
 
+/** A request to a proxy was not sent, because the call may have lost its claim. The proxy is not to blame. */
+export class ClaimError extends TransientError {}
+
 export class Claim {
   readonly id: string = crypto.randomUUID();
   readonly #pod: PodClient;
@@ -52,16 +55,17 @@ export class Claim {
   }
 
   /**
-   * Call it before each request that changes a proxy. Unlike the API server, a proxy cannot reject a late request, and its port may
-   * belong to its successor by then.
-   * @throws TransientError if another call has taken over
+   * Call it before a request that changes a proxy, because a proxy cannot reject a late request. After two slow reads, the request is sent
+   * anyway. Otherwise a slow API server would block the move.
+   * @throws ClaimError if another call has taken over, or if the pod cannot be read
    */
   async renew(): Promise<void> {
-    // Two slow reads in a row mean that the API server is slow for other calls too. More reads would only block the move.
     for (let reads = 0; reads < 2 && this.#nowMs() - this.#confirmedMs > validMs; reads++) {
       const beganMs = this.#nowMs();
-      const pod = await this.#pod.read();
-      if (pod === undefined || this.isLost(pod)) throw new TransientError('another call has taken over the move');
+      const pod = await this.#pod.read().catch((cause: Error) => {
+        throw new ClaimError(cause.message, { cause });
+      });
+      if (pod === undefined || this.isLost(pod)) throw new ClaimError('another call has taken over the move');
       this.#confirmedMs = beganMs;
     }
   }

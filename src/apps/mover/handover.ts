@@ -48,7 +48,8 @@ export class Handover {
     this.#move = move;
     this.#pod = new PodClient(context, move);
     this.#claim = new Claim(this.#pod, context.nowMs);
-    this.#changes = new PodChanges(this.#pod, this.#claim, move, context.nowMs);
+    const claimed = new PodClient(context, move, () => this.#claim.renew());
+    this.#changes = new PodChanges(claimed, this.#claim, move, context.nowMs);
     this.#watch = new PodWatch((...request) => this.#pod.request(...request), context, move);
     this.#began.set('call', context.nowMs());
   }
@@ -58,7 +59,7 @@ export class Handover {
     const { gate } = this.#context;
     const pod = await this.#pod.read();
     if (pod === undefined || isOver(pod)) return this.#wasMoving ? this.#watch.outcomeOfEnd(pod) : { kind: 'gone' };
-    // The application of a Job ends its proxy with one request, which is lost during the restart.
+    // The application of a Job ends its proxy with one request, which is lost during the restart. Any call may repeat it, so it needs no claim.
     if ((this.#began.has('restart') || recordOf(pod)?.restartedMs) && isProxyLeftOver(pod)) await quit(this.#pod);
     this.#changes.remember(pod);
     if (this.#claim.isLost(pod)) {

@@ -31,8 +31,6 @@ for (const [restartedMs, isSent] of [
         injected: pod,
       };
       const client = new PodClient({ cluster, podHttp }, move);
-      const claim = new Claim(client, () => 2);
-      await claim.confirm(pod);
-      await new PodChanges(client, claim, move, () => 2).act(step, pod);
+      await new PodChanges(client, new Claim(client, () => 2), move, () => 2).act(step, pod);
       assert.equal(methods.includes('POST'), isSent);
     });

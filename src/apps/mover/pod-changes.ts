@@ -35,7 +35,7 @@ import { mostAttempts, type PodClient } from './pod-client.ts';
 import { endProxy, restartProxy, retire } from './proxy-requests.ts';
 
 export class PodChanges {
-  readonly #pod: Pick<PodClient, 'request' | 'patch'>;
+  readonly #pod: PodClient;
   readonly #claim: Claim;
   readonly #move: PodMove;
   readonly #nowMs: () => number;
@@ -51,14 +51,7 @@ export class PodChanges {
   #wasRelabelled = false;
 
   constructor(pod: PodClient, claim: Claim, move: PodMove, nowMs: () => number) {
-    // Only POST requests change a proxy.
-    this.#pod = {
-      patch: (...change) => pod.patch(...change),
-      request: async (method, ...rest) => {
-        if (method === 'POST') await claim.renew();
-        return await pod.request(method, ...rest);
-      },
-    };
+    this.#pod = pod;
     this.#claim = claim;
     this.#move = move;
     this.#nowMs = nowMs;

@@ -29,10 +29,13 @@ export class PodClient {
   readonly #access: Access;
   readonly #pod: PodName;
   readonly #path: string;
+  readonly #beforePost: PodRequest['beforeSend'];
 
-  constructor(access: Access, pod: PodName) {
+  /** @param beforePost the `beforeSend` of POST requests, which change a proxy */
+  constructor(access: Access, pod: PodName, beforePost?: PodRequest['beforeSend']) {
     this.#access = access;
     this.#pod = pod;
+    this.#beforePost = beforePost;
     this.#path = `/api/v1/namespaces/${pod.namespace}/pods/${pod.name}`;
   }
 
@@ -55,7 +58,8 @@ export class PodClient {
 
   async request(method: 'GET' | 'POST', port: number, path: string, onLines?: PodRequest['onLines']): Promise<string> {
     const { namespace, name: pod } = this.#pod;
-    const { status, body } = await this.#access.podHttp({ namespace, pod, port, method, path, onLines });
+    const beforeSend = method === 'POST' ? this.#beforePost : undefined;
+    const { status, body } = await this.#access.podHttp({ namespace, pod, port, method, path, onLines, beforeSend });
     if (status < 300) return body;
     throw new TransientError(`${namespace}/${pod}:${port}${path}: HTTP ${status} ${body.slice(0, 200)}`, {
       httpStatus: status,

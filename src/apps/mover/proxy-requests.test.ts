@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { proxyOf } from '../../core/sidecar/handover/index.ts';
 import { drainedAnnotations, injectedPod } from '../../core/sidecar/handover/testing/pod.ts';
 import { TransientError } from '../../core/std/errors.ts';
+import { ClaimError } from './claim.ts';
 import { PodClient } from './pod-client.ts';
 import { endProxy, restartProxy, retire } from './proxy-requests.ts';
 
@@ -124,3 +125,16 @@ for (const [what, hasTimedOut, expected] of [
     await (hasTimedOut ? assert.rejects(ending, /cannot end the second proxy: no answer/) : ending);
     assert.deepEqual(ports, expected);
   });
+
+test('a request that the claim has stopped is an error, and the proxy is not blamed for it', async () => {
+  const refusal = new ClaimError('the API server is busy');
+  const pod = injectedPod('a');
+  const bridged = { ...pod, spec: { ...pod.spec, ephemeralContainers: [{ name: 'istio-proxy-bridge-1' }] } };
+  for (const stopped of ['/drain', '/quitquitquit']) {
+    const request = (_method: string, _port: number, path: string) =>
+      path === stopped ? Promise.reject(refusal) : Promise.resolve('listener_manager.listener_stopped: 1\n');
+    const client = { request, patch: () => Promise.resolve() };
+    await assert.rejects(restartProxy(client, pod, { image: proxyOf(pod)?.image, metadata: {} }), refusal);
+    await assert.rejects(endProxy(client, bridged, 'istio-proxy-bridge-1'), refusal);
+  }
+});

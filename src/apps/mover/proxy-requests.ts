@@ -17,6 +17,7 @@ import {
   usualPorts,
 } from '../../core/sidecar/handover/index.ts';
 import { isUnanswered, TransientError } from '../../core/std/errors.ts';
+import { ClaimError } from './claim.ts';
 import type { PodClient } from './pod-client.ts';
 import { outerHookMs } from './proven-proxies.ts';
 
@@ -66,13 +67,17 @@ async function sendIfClosed(client: Pick<PodClient, 'request'>, path: string, mu
     const { isOpen } = readEnvoy(await client.request('GET', proxyAdminPort, envoyQuery));
     if (!isOpen) await client.request('POST', statusPort, path);
   } catch (error) {
-    if (mustAnswer && isUnanswered(error)) throw error;
+    if (error instanceof ClaimError || (mustAnswer && isUnanswered(error))) throw error;
   }
 }
 
 /** An agent can end before it answers, and a second request could end its successor. So only the step `end` repeats it, while Envoy is closed. */
 export async function quit(client: Pick<PodClient, 'request'>): Promise<void> {
-  await client.request('POST', statusPort, '/quitquitquit').catch(() => undefined);
+  await client.request('POST', statusPort, '/quitquitquit').catch(ignoreProxyError);
+}
+
+function ignoreProxyError(error: unknown): void {
+  if (error instanceof ClaimError) throw error;
 }
 
 /**
@@ -94,11 +99,11 @@ export async function endProxy(
 
 /** Without the first request, some agents would stay for the bridge's whole drain. */
 async function endBridge(client: Pick<PodClient, 'request'>, { status, admin }: BridgePorts): Promise<void> {
-  await client.request('POST', status, '/drain').catch(() => undefined);
+  await client.request('POST', status, '/drain').catch(ignoreProxyError);
   await client.request('POST', status, '/quitquitquit').catch(async (error: unknown) => {
     // An agent without its status port ends when its Envoy ends. A hanging agent does not, so its Envoy has to stay:
     // later moves would take a container without Envoy for a bridge that is starting.
-    if (!(error instanceof TransientError)) throw error;
+    if (!(error instanceof TransientError) || error instanceof ClaimError) throw error;
     const message = `cannot end the second proxy: ${error.message}. If its agent keeps hanging, replace the pod`;
     if (error.hasTimedOut) throw new TransientError(message, { cause: error, hasTimedOut: true });
     await client.request('POST', admin, '/quitquitquit');

@@ -97,6 +97,23 @@ for (const revision of ['old', 'new'])
     }
   });
 
+for (const revision of ['old', 'new'])
+  test(`a call whose connection to the pod opens after a whole move to ${revision} changes no proxy`, async () => {
+    for (let moment = 1, hasMet = true; hasMet; moment++) {
+      const pod = new SimulatedPod();
+      const context = pod.context();
+      let [posts, later]: [number, unknown] = [0, undefined];
+      const podHttp: typeof context.podHttp = async (request) => {
+        if (request.method === 'POST' && ++posts === moment)
+          later = await movePod(pod.context(), moveTo(pod, revision), () => {});
+        return await context.podHttp(request);
+      };
+      await movePod({ ...context, podHttp }, pod.move, () => {});
+      hasMet = later !== undefined;
+      assert.deepEqual(pod.open, [15000], `moment ${moment}`);
+    }
+  });
+
 for (const image of ['proxyv2:third', 'proxyv2:new'])
   test(`a second move to ${image} that is interrupted and then fails leaves the metadata of the first`, async () => {
     const faults = { bridgeDiesAtMs: Number.POSITIVE_INFINITY };

@@ -5,6 +5,7 @@ import {
   type ContainerStatus,
   type Pod,
   proxyName,
+  proxyOf,
   usualPolicy,
 } from '../../../core/sidecar/handover/index.ts';
 import { injectedPod } from '../../../core/sidecar/handover/testing/pod.ts';
@@ -22,6 +23,7 @@ import { type Envoy, envoyAnswer, running, unpulled } from './simulated-envoy.ts
 
 const service = { metadata: { name: 'web' }, spec: { selector: { app: 'web' } } };
 const ownAdminPort = 15000;
+const imageOf = (pod: Pod): string | undefined => proxyOf(pod)?.image;
 
 export class SimulatedPod {
   readonly #faults: Faults;
@@ -179,7 +181,8 @@ export class SimulatedPod {
     this.#envoys.delete(bridgePorts({ name }).admin);
   }
 
-  readonly #http: PodHttp = ({ port, path }) => {
+  readonly #http: PodHttp = async ({ port, path, beforeSend }) => {
+    await beforeSend?.();
     if (this.#faults.isCut?.(port, this.#nowMs) === true) throw new TransientError('connection reset');
     if (path === '/quitquitquit') {
       const hasPort = (each: Container): boolean => Object.values(bridgePorts(each)).includes(port);
@@ -187,14 +190,10 @@ export class SimulatedPod {
       if (bridge === undefined) this.#restartOwn();
       else this.#end(bridge.name, 0);
     }
-    if (/^\/(?:quitquitquit|drain|healthz\/ready)$/.test(path)) return Promise.resolve({ status: 200, body: '' });
+    if (/^\/(?:quitquitquit|drain|healthz\/ready)$/.test(path)) return { status: 200, body: '' };
     const envoy = this.#envoys.get(port);
     if (envoy === undefined) throw new TransientError('connection refused');
     if (path === '/drain_listeners') envoy.isOpen = false;
-    return Promise.resolve({ status: 200, body: envoyAnswer(envoy, path, this.#faults, this.#nowMs) });
+    return { status: 200, body: envoyAnswer(envoy, path, this.#faults, this.#nowMs) };
   };
-}
-
-function imageOf({ spec }: Pod): string | undefined {
-  return spec.initContainers?.find(({ name }: Container) => name === proxyName)?.image;
 }
