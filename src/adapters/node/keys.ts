@@ -1,5 +1,5 @@
 // Keys and certificates with node:crypto, which Bun also has.
-import { createPrivateKey, generateKeyPair, type KeyObject, sign, X509Certificate } from 'node:crypto';
+import { createHash, createPrivateKey, generateKeyPair, type KeyObject, sign, X509Certificate } from 'node:crypto';
 import { promisify } from 'node:util';
 import type { KeyKind } from '../../core/sidecar/identity/index.ts';
 import type { HostKeys } from '../../ports/keys.ts';
@@ -33,6 +33,7 @@ export const nodeKeys: HostKeys = {
       return String(error);
     }
   },
+  fingerprint: (pem) => createHash('sha256').update(pem).digest('hex'),
 };
 
 function newPair(kind: KeyKind): Promise<{ readonly publicKey: KeyObject; readonly privateKey: KeyObject }> {

@@ -8,8 +8,6 @@ import {
   parseSecretName,
   type Secret,
 } from '../../../core/sidecar/identity/index.ts';
-import { sha256Hex } from '../../../core/std/sha256.ts';
-import { encodeUtf8 } from '../../../core/std/utf8.ts';
 import type { Host } from '../../../ports/host.ts';
 import type { FileSecrets } from './files.ts';
 import type { WorkloadCertificate } from './workload.ts';
@@ -36,18 +34,22 @@ export interface SecretSources {
 }
 
 export function secretsFrom(sources: SecretSources): Secrets {
-  const versionOf = versions();
+  const versionOf = versions(sources.host);
   return {
     get: (name) => {
-      const secret = withKeyProvider(sources, secretOf(sources, name));
-      return secret === undefined ? undefined : { name, version: versionOf(secret), secret };
+      const secret = secretOf(sources, name);
+      if (secret === undefined) return undefined;
+      const version = versionOf(secret);
+      if (secret.kind === 'roots' && hasCrl(sources))
+        return { name, version: `${version}-crl`, secret: { ...secret, crlFile } };
+      return { name, version, secret: withKeyProvider(sources, secret) };
     },
     forget: sources.files.forget,
   };
 }
 
-function withKeyProvider({ keyProvider }: SecretSources, secret: Secret | undefined): Secret | undefined {
-  return secret?.kind === 'pair' && keyProvider !== undefined ? { ...secret, provider: keyProvider } : secret;
+function withKeyProvider({ keyProvider }: SecretSources, secret: Secret): Secret {
+  return secret.kind === 'pair' && keyProvider !== undefined ? { ...secret, provider: keyProvider } : secret;
 }
 
 function secretOf(sources: SecretSources, name: string): Secret | undefined {
@@ -61,10 +63,7 @@ function secretOf(sources: SecretSources, name: string): Secret | undefined {
       return sources.files.pair({ chain: resource.certificate, key: resource.key }, name);
     case 'root-file':
       // The system's roots are large and often named, so they must not wait for the files of a tenant.
-      return withCrl(
-        sources,
-        sources.files.roots(resource.path, systemFiles.includes(resource.path) ? undefined : name),
-      );
+      return sources.files.roots(resource.path, systemFiles.includes(resource.path) ? undefined : name);
     case 'system-roots':
       return systemRoots(sources);
     case 'malformed':
@@ -82,9 +81,9 @@ function workloadPair({ agentSource, files, workload }: SecretSources): Secret |
 function trustedRoots(sources: SecretSources): Secret | undefined {
   const { agentSource, files, workload } = sources;
   if (agentSource === undefined) return undefined;
-  if (agentSource.roots !== undefined) return withCrl(sources, withAnchors(sources, files.roots(agentSource.roots)));
+  if (agentSource.roots !== undefined) return withAnchors(sources, files.roots(agentSource.roots));
   const pem = workload?.roots();
-  return pem === undefined ? undefined : withCrl(sources, { kind: 'roots', pem, crlFile: undefined });
+  return pem === undefined ? undefined : { kind: 'roots', pem, crlFile: undefined };
 }
 
 function withAnchors({ anchors }: SecretSources, secret: Secret | undefined): Secret | undefined {
@@ -94,9 +93,8 @@ function withAnchors({ anchors }: SecretSources, secret: Secret | undefined): Se
 }
 
 /** A CA that revokes certificates writes its list to this file, and Envoy reads it. */
-function withCrl({ host, usesCrl }: SecretSources, secret: Secret | undefined): Secret | undefined {
-  if (secret?.kind !== 'roots' || !usesCrl || !host.files.exists(crlFile)) return secret;
-  return { ...secret, crlFile };
+function hasCrl({ host, usesCrl }: SecretSources): boolean {
+  return usesCrl && host.files.exists(crlFile);
 }
 
 /** Where Linux distributions keep the trusted roots, the common places first. */
@@ -113,20 +111,17 @@ const systemFiles = [
 
 function systemRoots(sources: SecretSources): Secret | undefined {
   const path = systemFiles.find((file) => sources.host.files.exists(file));
-  return path === undefined ? undefined : withCrl(sources, sources.files.roots(path));
+  return path === undefined ? undefined : sources.files.roots(path);
 }
 
 /**
  * A version is a hash without the key, so that it reveals nothing about it. A key never changes without its certificate.
- * The longest text is remembered, because the roots of a machine take a tenth of a second to hash.
+ * Each result of a file is hashed once, because a tenant can give it thousands of names.
  */
-function versions(): (secret: Secret) => string {
-  let longest = { text: '', version: '' };
-  return (secret) => {
-    const text = secret.kind === 'pair' ? secret.chain : `${secret.crlFile ?? ''}\n${secret.pem}`;
-    if (text === longest.text) return longest.version;
-    const version = sha256Hex(encodeUtf8(text)).slice(0, 16);
-    if (text.length >= longest.text.length) longest = { text, version };
-    return version;
-  };
+function versions({ keys }: Host): (secret: Secret) => string {
+  const known = new WeakMap<Secret, string>();
+  return (secret) =>
+    known.getOrInsertComputed(secret, () =>
+      keys.fingerprint(secret.kind === 'pair' ? secret.chain : secret.pem).slice(0, 16),
+    );
 }

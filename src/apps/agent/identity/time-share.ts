@@ -10,7 +10,7 @@ const costFactor = 5;
 const burstMs = 200;
 
 export function timeShare(clock: Pick<HostClock, 'nowMs'>): TimeShare {
-  /** From this time on, the earlier work no longer counts. */
+  /** The time at which all earlier work is paid for. */
   let paidAtMs = 0;
   return (work) => {
     const startMs = clock.nowMs();

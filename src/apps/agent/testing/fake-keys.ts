@@ -1,5 +1,7 @@
 // Keys and certificates as readable texts, for tests: a key is a number, and a certificate has the number of its key
 // and its expiry.
+import { sha256Hex } from '../../../core/std/sha256.ts';
+import { encodeUtf8 } from '../../../core/std/utf8.ts';
 import type { HostKeys } from '../../../ports/keys.ts';
 
 export function fakeKeys(): HostKeys {
@@ -15,6 +17,7 @@ export function fakeKeys(): HostKeys {
     },
     pairProblem: (chain, key) =>
       chain.includes(`of ${key} until`) ? undefined : 'the private key does not match the certificate',
+    fingerprint: (pem) => sha256Hex(encodeUtf8(pem)),
   };
 }
 

@@ -22,3 +22,10 @@ for (const [name, resource] of rows)
     if (resource === 'malformed') assert.equal(found.kind, 'malformed');
     else assert.deepEqual(found, resource);
   });
+
+test('the name of a secret in files has at most 512 characters', () => {
+  const kinds = ['file-root:', 'file-cert:c~', 'other'].flatMap((start) =>
+    [512, 513].map((length) => parseSecretName(start.padEnd(length, '/')).kind),
+  );
+  assert.deepEqual(kinds, ['root-file', 'malformed', 'key-pair', 'malformed', 'workload', 'workload']);
+});
