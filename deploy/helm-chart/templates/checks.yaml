@@ -11,7 +11,7 @@
 {{- if not (regexMatch "^[-._a-zA-Z0-9]+$" (include "fairway.rollouts" .)) }}
 {{- fail (printf "%s cannot be a key of a ConfigMap: put it beside fairway.yml" (include "fairway.rollouts" .)) }}
 {{- end }}
-{{- /* As `unnamedMover` in src/cli/shared/unnamed-cluster.ts. */}}
+{{- /* As `unnamedMover` in src/core/rollout/fleet/unnamed-cluster.ts. */}}
 {{- range $name, $own := (fromYaml .Values.fairway).clusters }}
 {{- if and (not $.Values.cluster) $own (or $own.rollouts $own.exclude (and $.Values.mover.enabled $own.proxiesPerMinute)) }}
 {{- fail (printf "the cluster %s of fairway.yml has its own rules: name this cluster with --set cluster=NAME" $name) }}

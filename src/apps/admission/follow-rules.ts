@@ -1,6 +1,7 @@
 // Loads rollouts.yml, fairway.yml and rollouts.lock, and loads them again after each edit. An edit that makes them
 // invalid is logged and counted, and the last valid rules stay in use.
 import { noRules, type ReadRules, type RuleFiles, readRules } from '../../core/admission/review/index.ts';
+import { unnamedCluster } from '../../core/rollout/fleet/index.ts';
 import { SpecError } from '../../core/std/errors.ts';
 import type { Log } from '../../ports/log.ts';
 import { followFiles } from './follow-files.ts';
@@ -69,8 +70,9 @@ export async function followRules(options: RuleOptions): Promise<FollowedRules> 
 
 function loadRules(files: RuleFiles, { clusterName, metrics, nowMs, log }: RuleOptions): ReturnType<typeof readRules> {
   const loaded = readRules(files, clusterName);
-  metrics.rulesBroken.set(loaded.kind === 'invalid' ? 1 : 0);
-  for (const problem of loaded.problems) log.warn({ ...problem }, 'problem in the rules');
+  const unnamed = loaded.kind === 'valid' ? unnamedCluster(clusterName, loaded.value.fleet) : [];
+  metrics.rulesBroken.set(loaded.kind === 'invalid' || unnamed.length > 0 ? 1 : 0);
+  for (const problem of [...loaded.problems, ...unnamed]) log.warn({ ...problem }, 'problem in the rules');
   if (loaded.kind === 'invalid') return loaded;
   metrics.rulesLoaded.set(nowMs() / 1000);
   log.info({}, 'rules loaded');

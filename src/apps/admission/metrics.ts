@@ -113,7 +113,7 @@ function rules(registers: Registry[]) {
     rulesBroken: new Gauge({
       registers,
       name: 'fairway_admission_rules_broken',
-      help: '1 while the files cannot be used and older rules are in use.',
+      help: '1 while the files cannot be used and older rules are in use, or while the server needs --cluster.',
     }),
   };
 }

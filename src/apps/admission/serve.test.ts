@@ -394,6 +394,14 @@ test('an edit of the files is applied at once; after an invalid edit the last va
   assert.deepEqual(await audit(), { verdict: 'label retired', revision: 'c-9 -> b-2' });
 });
 
+test('a server without --cluster raises its alert when a cluster gets its own rules', async () => {
+  const { server, setFiles } = await start('production: {a-1: 100}\n');
+  setFiles({ 'rollouts.yml': 'production: {b-2: 100}\n', 'fairway.yml': 'clusters: {eu: {exclude: [shop]}}\n' });
+  await until('the alert', () => metric(server, 'fairway_admission_rules_broken 1'));
+  setFiles({ 'rollouts.yml': 'production: {b-2: 100}\n', 'fairway.yml': 'clusters: {eu: {}}\n' });
+  await until('its end', () => metric(server, 'fairway_admission_rules_broken 0'));
+});
+
 test('an injector starts with invalid rules; Krispr changes no pod until they are valid', async () => {
   const inject = { revisions: ['b-2'], compat: 'fairway' } as const;
   const { server, setFiles, post } = await start('production: {a-1: 99}\n', undefined, { inject });

@@ -1,4 +1,6 @@
 // `fairway explain`: resolves one namespace and prints the reasons.
+
+import { unnamedCluster } from '../../core/rollout/fleet/index.ts';
 import { createResolver, explain } from '../../core/rollout/spec/index.ts';
 import { namespaceNameIn } from '../../core/std/object-name.ts';
 import type { Io } from '../shared/io.ts';
@@ -6,7 +8,6 @@ import { warnOfInvalidNames } from '../shared/namespace-list.ts';
 import { printData, table, writeProblems } from '../shared/print.ts';
 import { loadRolloutFiles } from '../shared/rollout-files.ts';
 import type { RolloutFlags } from '../shared/rollout-flags.ts';
-import { unnamedCluster } from '../shared/unnamed-cluster.ts';
 import { explanationRows } from './print.ts';
 
 export interface ExplainFlags extends RolloutFlags {

@@ -3,6 +3,7 @@
 import { listItems, readValue, transformStream } from '../../core/formats/manifest/index.ts';
 import { ruleKinds } from '../../core/pod/refusal/index.ts';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
+import { unnamedCluster } from '../../core/rollout/fleet/index.ts';
 import { revisionTrouble } from '../../core/rollout/spec/index.ts';
 import {
   indexProxyConfigs,
@@ -19,7 +20,6 @@ import { print } from '../mutate/write.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
 import { loadLocalFleet } from '../shared/rollout-files.ts';
-import { unnamedCluster } from '../shared/unnamed-cluster.ts';
 import { injectors } from './config.ts';
 import type { InjectFlags } from './flags.ts';
 import { type InjectState, injectSource } from './inject-source.ts';

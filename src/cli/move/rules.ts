@@ -1,10 +1,10 @@
 // Reads the rules that decide where `fairway move` takes pods.
 import type { ReadRules } from '../../core/admission/review/index.ts';
+import { areRulesGuessed } from '../../core/rollout/fleet/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { readClusterRules } from '../shared/cluster-rules.ts';
 import type { Io } from '../shared/io.ts';
 import { writeLine, writeProblems } from '../shared/print.ts';
-import { clustersDiffer } from '../shared/unnamed-cluster.ts';
 import type { MoveFlags } from './flags.ts';
 
 export interface CallRules {
@@ -19,8 +19,7 @@ export async function readCallRules(flags: MoveFlags, io: Io): Promise<CallRules
   try {
     const { read, missing, problems } = await readClusterRules(flags, io);
     writeProblems(problems, io);
-    const isGuessed =
-      read !== undefined && clustersDiffer(read.fleet) && problems.some(({ code }) => code === 'cluster-unknown');
+    const isGuessed = read !== undefined && areRulesGuessed(read.fleet, problems);
     if (missing !== undefined && flags.config === '.' && flags.to === undefined && flags.back !== true)
       writeLine(
         io.stderr,

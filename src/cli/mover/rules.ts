@@ -3,6 +3,7 @@ import type { Caches } from '../../apps/mover/pods/caches.ts';
 import { configMapFiles } from '../../apps/shared/config-map.ts';
 import { type ReadRules, readRules } from '../../core/admission/review/index.ts';
 import type { MoveRules } from '../../core/progress/moves/index.ts';
+import { areRulesGuessed, unnamedMover } from '../../core/rollout/fleet/index.ts';
 import { wantedRevision } from '../../core/rollout/hold/index.ts';
 import type { RolloutRules } from '../../core/rollout/index.ts';
 import { type Problem, SpecError, UsageError } from '../../core/std/errors.ts';
@@ -52,16 +53,22 @@ export async function configMapSource(
     if (parsed.kind === 'invalid') throw new SpecError(parsed.problems);
     if (parsed.value.files === undefined)
       throw new UsageError(`the ConfigMap ${namespace}/${name} has no rollouts.yml`);
-    return { ...parsed.value, files: parsed.value.files, problems: parsed.problems };
+    const problems = [...parsed.problems, ...unnamedMover(rulesOf, parsed.value.fleet)];
+    return { ...parsed.value, files: parsed.value.files, problems };
   };
   return { read, onChange: files.onRuleFiles, stop: files.stop };
 }
 
 /** The last valid files. They are read in the background, so that a slow server delays no hold. */
 export function followFiles(first: Read, source: FilesSource, onError: (error: unknown) => void): () => Read {
-  let last = first;
+  const accept = (read: Read): Read => {
+    if (!areRulesGuessed(read.fleet, read.problems)) return read;
+    onError(new UsageError('clusters of fairway.yml have their own rules; name this cluster with --cluster'));
+    return frozen(read);
+  };
+  let last = accept(first);
   const refresh = async (): Promise<void> => {
-    last = await source.read().catch((error: unknown) => {
+    last = await source.read().then(accept, (error: unknown) => {
       onError(error);
       return frozen(last);
     });
@@ -72,7 +79,7 @@ export function followFiles(first: Read, source: FilesSource, onError: (error: u
   return () => last;
 }
 
-/** An invalid edit may be meant to stop the upgrade. So only holds and rollbacks go on, as in a freeze. */
+/** Rules that the mover cannot read may be meant to stop the upgrade. So only holds and rollbacks go on, as in a freeze. */
 function frozen(read: Read): Read {
   const freezes = [{ fromMs: 0, toMs: Date.UTC(9999, 0) }];
   return { ...read, fleet: { ...read.fleet, mover: { ...read.fleet.mover, freezes } } };

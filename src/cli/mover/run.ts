@@ -63,7 +63,7 @@ export async function runMover(flags: MoverFlags, io: Io): Promise<void> {
     if (configMap !== undefined) source = await configMapSource({ ...flags, configMap }, { cluster, log, isOnce });
     const first = local ?? (await source.read());
     writeProblems(first.problems, io);
-    const files = followFiles(first, source, (err) => failRules({ log, metrics }, err));
+    const files = isOnce ? () => first : followFiles(first, source, (err) => failRules({ log, metrics }, err));
     const readRules = () => withHolds(files(), caches, io.nowMs());
     const mover = { cluster, cloud, caches, readRules, log, metrics, nowMs: io.nowMs };
     await (isOnce ? dryRunOnce(mover, io) : serve(mover, flags, io));

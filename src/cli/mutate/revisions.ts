@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Fleet } from '../../core/rollout/fleet/index.ts';
+import { unnamedCluster } from '../../core/rollout/fleet/index.ts';
 import type { RevisionOf } from '../../core/rollout/mutate/index.ts';
 import type { Assignment } from '../../core/rollout/spec/index.ts';
 import { type Problem, SpecError } from '../../core/std/errors.ts';
@@ -11,7 +12,6 @@ import { siblingPath } from '../../core/std/sibling-path.ts';
 import type { KindRule } from '../../core/workload/index.ts';
 import type { Io } from '../shared/io.ts';
 import { type RolloutFlags } from '../shared/rollout-flags.ts';
-import { unnamedCluster } from '../shared/unnamed-cluster.ts';
 
 export interface RevisionFlags extends RolloutFlags {
   readonly revision?: string;

@@ -1,11 +1,11 @@
 // Plans an edit for all clusters of a fleet: each has its own inventory, and may have its own rollouts file and excluded namespaces.
 import { dirname, join } from 'node:path';
+import { clustersDiffer } from '../../core/rollout/fleet/index.ts';
 import { type Inventory, joinInventories, withOwners } from '../../core/rollout/inventory/index.ts';
 import { type Plan, plan } from '../../core/rollout/plan/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import type { Io } from '../shared/io.ts';
-import { clustersDiffer } from '../shared/unnamed-cluster.ts';
 import { compare, joinsOthers, type PlanFlags, refuseToForget, withLock } from './compare.ts';
 import type { ReadInventory } from './inventory.ts';
 import { fileOf, isAt, loadSides, type Sides } from './sides.ts';

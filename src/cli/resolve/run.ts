@@ -1,5 +1,6 @@
 // `fairway resolve`: resolves the namespaces and prints a row for each.
 
+import { unnamedCluster } from '../../core/rollout/fleet/index.ts';
 import type { Namespace } from '../../core/rollout/inventory/index.ts';
 import { shadowedBy, shadowedProblems } from '../../core/rollout/plan/index.ts';
 import {
@@ -19,7 +20,6 @@ import { loadNamespaces, warnOfInvalidNames } from '../shared/namespace-list.ts'
 import { printData, table, writeLine, writeProblems } from '../shared/print.ts';
 import { loadRolloutFiles } from '../shared/rollout-files.ts';
 import type { RolloutFlags } from '../shared/rollout-flags.ts';
-import { unnamedCluster } from '../shared/unnamed-cluster.ts';
 
 export interface ResolveFlags extends RolloutFlags {
   readonly namespaces?: string;

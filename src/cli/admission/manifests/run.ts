@@ -13,6 +13,7 @@ import {
 } from '../../../core/admission/install/index.ts';
 import { readRules } from '../../../core/admission/review/index.ts';
 import type { Fleet } from '../../../core/rollout/fleet/index.ts';
+import { unnamedCluster } from '../../../core/rollout/fleet/index.ts';
 import { revisionTrouble } from '../../../core/rollout/spec/index.ts';
 import { type Problem, SpecError, UsageError } from '../../../core/std/errors.ts';
 import { isNamespaceName, namespaceRule } from '../../../core/std/object-name.ts';
@@ -20,7 +21,6 @@ import type { Io } from '../../shared/io.ts';
 import { writeProblems } from '../../shared/print.ts';
 import { requireRuleFiles } from '../../shared/rollout-files.ts';
 import { systemFailure } from '../../shared/system-error.ts';
-import { unnamedCluster } from '../../shared/unnamed-cluster.ts';
 import { yamlText } from '../../shared/yaml-text.ts';
 import type { Mode } from '../flags.ts';
 

@@ -2,11 +2,11 @@
 import { groupResourceOf } from '../../../core/admission/install/index.ts';
 import { readRules } from '../../../core/admission/review/index.ts';
 import type { FleetMover, Way } from '../../../core/rollout/fleet/index.ts';
+import { unnamedMover } from '../../../core/rollout/fleet/index.ts';
 import { SpecError, UsageError } from '../../../core/std/errors.ts';
 import type { Io } from '../../shared/io.ts';
 import { writeProblems } from '../../shared/print.ts';
 import { requireRuleFiles } from '../../shared/rollout-files.ts';
-import { unnamedMover } from '../../shared/unnamed-cluster.ts';
 import { yamlText } from '../../shared/yaml-text.ts';
 import { requireCluster } from '../require-cluster.ts';
 import { type MoverOptions, moverObjects } from './objects.ts';

@@ -42,5 +42,6 @@ export {
   remutateAfterMs,
   unlabelledAction,
 } from './settings.ts';
+export { areRulesGuessed, clustersDiffer, ownRates, unnamedCluster, unnamedMover } from './unnamed-cluster.ts';
 export { commonKubernetesMinor, proxyVersions } from './versions.ts';
 export { afterOpenMs, isTimeZone, mayBeginUpdates } from './windows.ts';

@@ -1,6 +1,6 @@
 // Warns if a command without `--cluster` uses the shared rules, although clusters have their own.
-import type { Fleet } from '../../core/rollout/fleet/index.ts';
-import type { Problem } from '../../core/std/errors.ts';
+import type { Problem } from '../../std/errors.ts';
+import type { Fleet } from './fleet.ts';
 
 const hint = 'name the cluster with --cluster';
 
@@ -13,6 +13,11 @@ export function unnamedCluster(cluster: string | undefined, fleet: Fleet | undef
 /** Whether a namespace can have another revision in one of the clusters. */
 export function clustersDiffer({ clusters }: Fleet): boolean {
   return [...(clusters?.values() ?? [])].some(({ rollouts, exclude }) => rollouts !== undefined || exclude.length > 0);
+}
+
+/** Whether the shared rules are in use only because the cluster's name is not known. `problems` are those of reading them. */
+export function areRulesGuessed(fleet: Fleet, problems: readonly Problem[]): boolean {
+  return clustersDiffer(fleet) && problems.some(({ code }) => code === 'cluster-unknown');
 }
 
 /** For a mover, which also has the rate of its cluster. */
