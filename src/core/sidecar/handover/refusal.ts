@@ -2,7 +2,7 @@
 
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { moverKey, proxyRevision, revisionKey, revisionName } from '../../workload/index.ts';
-import { wouldShareSockets, writtenPaths } from './bridge.ts';
+import { wouldShareSockets } from './bridge.ts';
 import { type MemoryUse, memoryRefusal, type Refusal } from './memory.ts';
 import {
   bridgeStatusOf,
@@ -11,13 +11,13 @@ import {
   hasRunningBridge,
   isPodReady,
   type Pod,
-  proxyName,
   proxyOf,
   proxyStatusOf,
 } from './pod.ts';
 import { longestGraceSeconds, longestMoveMs } from './policy.ts';
 import { probeRefusal } from './probe-refusal.ts';
 import { type Destination, hasBridgeTo, isDrained, recordOf } from './record.ts';
+import { socketRefusal } from './socket-refusal.ts';
 import { usualPorts } from './usual-ports.ts';
 import { configOf } from './variables.ts';
 
@@ -114,31 +114,6 @@ function settingsRefusal(pod: Pod): Refusal | undefined {
 /** The entry point of the proxy's image, which a bridge runs. */
 const isAgentProgram = (command: readonly string[]): boolean =>
   /^(?:\/usr\/local\/bin\/)?pilot-agent$/.test(command.join(' '));
-
-/**
- * The bridge has its own folders for sockets. Without the socket of an SDS server such as SPIRE's, it would get ready with a certificate of istiod.
- * It cannot share such a folder: Istio's agent replaces sockets there. A move that has begun is finished, because that ends its bridge.
- */
-function socketRefusal(pod: Pod): Refusal | undefined {
-  if (isDrained(pod) || hasRunningBridge(pod)) return undefined;
-  const { containers, initContainers = [], volumes = [] } = pod.spec;
-  const others = [...initContainers, ...containers].filter(({ name }) => name !== proxyName);
-  const shared = [
-    ...volumes.filter(({ emptyDir }) => emptyDir === undefined),
-    ...others.flatMap(({ volumeMounts = [] }) => volumeMounts),
-  ].map(({ name }) => name);
-  // In the proxy's image, /var/run is a link to /run.
-  const isWritten = (path: string): boolean =>
-    writtenPaths.includes(path.replace(/^\/run\//, '/var/run/').replace(/\/$/, ''));
-  const mount = proxyOf(pod)?.volumeMounts?.find(
-    ({ name, mountPath }) => isWritten(mountPath) && shared.includes(name),
-  );
-  if (mount === undefined) return undefined;
-  return {
-    because: `its proxy shares the sockets in ${mount.mountPath} with another program, and a second proxy would lack them`,
-    hint: 'restart the pod instead',
-  };
-}
 
 /** The pod's label changes, so an object that selects pods by their revision would lose the pod. It loses a new pod too, unless the label is a tag. */
 export function selectorRefusal({ metadata }: Pod, selecting: string | undefined): Refusal | undefined {
