@@ -283,6 +283,14 @@ test('action: a name that is not UTF-8 is not mistaken for a link with its decod
   assert.match(summary, /leads out of the checkout/, stderr);
 });
 
+test('action: a folder whose name is not UTF-8 does not make it list a folder of the runner', () => {
+  const { stderr, summary } = run(rules, {
+    script: String.raw`mkdir -p m/$'\xff' ../private; touch ../private/unknown.yml; ln -s ../../private m/$'\xef\xbf\xbd'`,
+    env: { MODE: 'mutate', MANIFESTS: 'm' },
+  });
+  assert.match(summary, /cannot read m\/.: it leads out of the checkout/, stderr);
+});
+
 test('action: links inside the checkout are followed, and links that are not read do no harm', () => {
   const files = { ...ofCluster('sub/eu.yml'), 'other/real.yml': rules };
   const links = { sub: 'other', 'other/eu.yml': 'real.yml', result: secret, broken: '/nowhere/x' };

@@ -2,6 +2,7 @@
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { compareCodePoints } from '../../core/std/order.ts';
+import { pathToRead } from '../shared/checkout.ts';
 import type { Io } from '../shared/io.ts';
 import { type Ignores, ignoresAt, ignoresOf, isIgnored } from './ignore.ts';
 
@@ -17,7 +18,9 @@ export function filesBelow(folder: string, io: Pick<Io, 'cwd' | 'env'>): readonl
 /** Links to folders are not followed, because they may form cycles or leave the folder. */
 function walk(folder: string, io: Pick<Io, 'cwd' | 'env'>, ignores: Ignores): readonly string[] {
   const at = resolve(io.cwd, folder);
-  const entries = readdirSync(at, { withFileTypes: true }).sort((a, b) => compareCodePoints(a.name, b.name));
+  const entries = readdirSync(pathToRead(folder, io), { withFileTypes: true }).sort((a, b) =>
+    compareCodePoints(a.name, b.name),
+  );
   return entries.flatMap((entry) => {
     const name = join(folder, entry.name);
     const path = join(at, entry.name);
