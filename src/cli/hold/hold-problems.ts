@@ -86,7 +86,7 @@ export async function readLostObjects(
 }
 
 /** A pod that has moved in place to the held revision does not show whether new pods work with it. */
-function otherRevision({ metadata }: Pod, { revision }: Pick<Hold, 'revision'>): string | undefined {
+export function otherRevision({ metadata }: Pod, { revision }: Pick<Hold, 'revision'>): string | undefined {
   return [proxyRevision(metadata), injectedRevision(metadata)].find((each) => each !== revision);
 }
 

@@ -28,6 +28,7 @@ import { loadFleetFile } from '../shared/rollout-files.ts';
 import { warnOfSkippedChecks } from '../shared/warn-of-skipped-checks.ts';
 import { withAccess } from '../shared/with-access.ts';
 import { readHoldProblems } from './hold-problems.ts';
+import { readKeptProxies } from './kept-proxies.ts';
 import { readNewPodProblems } from './new-pods.ts';
 import { placeHold } from './place-hold.ts';
 import { readReleaseWarnings } from './release-warnings.ts';
@@ -58,7 +59,7 @@ export async function runSet(flags: SetFlags, io: Io): Promise<void> {
     const isFollowed = warning === undefined && !problems.some(stopsNewPods);
     writeLine(io.stdout, `The ${describeHold(hold)}.`);
     if (isFollowed) writeLine(io.stdout, `New pods get ${revision} from now on.`);
-    if (warning !== undefined || problems.some(({ severity }) => severity === 'error')) io.exitCode = 1;
+    if (hasFailed(warning, problems)) io.exitCode = 1;
     if (warning !== undefined) writeLine(io.stderr, `warning: ${warning}`);
     writeProblems(problems, io);
     writeLine(io.stdout, `If the mover is on in this cluster, it moves the running pods now${exceptionOf(problems)}.`);
@@ -80,12 +81,19 @@ async function placeAndCheck(cluster: Cluster, hold: Hold, io: Io) {
       writeProblems(await warnOfSkippedChecks(cluster, (each) => new NamespaceRisks(each).ofLabel(hold)), io);
     throw error;
   });
-  const problems = await warnOfSkippedChecks(cluster, async (each) => [
-    ...(await configurationsOf(each).catch(noneIfForbidden).then(remoteFindings, unchecked)),
-    ...(await readHoldProblems(each, hold).catch(unchecked)),
-    ...(await readNewPodProblems(each, hold).catch(unchecked)),
-  ]);
+  const problems = await warnOfSkippedChecks(cluster, async (each) => {
+    const found = [
+      ...(await configurationsOf(each).catch(noneIfForbidden).then(remoteFindings, unchecked)),
+      ...(await readHoldProblems(each, hold).catch(unchecked)),
+      ...(await readNewPodProblems(each, hold).catch(unchecked)),
+    ];
+    return [...found, ...(await readKeptProxies(each, hold, hasFailed(warning, found)).catch(unchecked))];
+  });
   return { warning, problems };
+}
+
+function hasFailed(warning: string | undefined, problems: readonly Problem[]): boolean {
+  return warning !== undefined || problems.some(({ severity }) => severity === 'error');
 }
 
 function exceptionOf(problems: readonly Problem[]): string {
