@@ -83,7 +83,7 @@ export async function readDeployRisks(cluster: Cluster, namespace: string, pod: 
 function pinnedWarnings(pod: Pod, { image, revision, address }: PodMove['destination']): readonly Problem[] {
   const ofImage = pinnedImageOf(pod) === image ? pinnedProblems(image, revision) : [];
   const config = pod.metadata.annotations?.['proxy.istio.io/config'] ?? '';
-  if (!config.includes('discoveryAddress') || !config.includes(address)) return ofImage;
+  if (!/discovery_?address/i.test(config) || !config.includes(address)) return ofImage;
   const message = `its proxy uses the control plane ${JSON.stringify(address)} with every revision`;
   const hint = 'remove discoveryAddress from the annotation proxy.istio.io/config of its template';
   return [...ofImage, { code: 'proxy-pinned', severity: 'warning', message, hint }];

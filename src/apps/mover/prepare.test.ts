@@ -269,12 +269,13 @@ test('a pod that keeps its own image moves with a warning', async () => {
   ]);
 });
 
-test('a pod that names its own control plane moves with a warning', async () => {
-  const annotation = { 'proxy.istio.io/config': `discoveryAddress: ${destination.address}` };
-  const prepared = await prepare(annotated({ ...old.metadata.annotations, ...annotation }), 'b-2', { isBack: false });
-  assert.ok(prepared.kind === 'moves');
-  assert.match(prepared.warnings.find(({ code }) => code === 'proxy-pinned')?.message ?? '', /"istiod-b-2:15012"/);
-});
+for (const field of ['discoveryAddress', 'discovery_address'])
+  test(`a pod that names its own control plane as ${field} moves with a warning`, async () => {
+    const annotation = { 'proxy.istio.io/config': `${field}: ${destination.address}` };
+    const prepared = await prepare(annotated({ ...old.metadata.annotations, ...annotation }), 'b-2', { isBack: false });
+    assert.ok(prepared.kind === 'moves');
+    assert.match(prepared.warnings.find(({ code }) => code === 'proxy-pinned')?.message ?? '', /"istiod-b-2:15012"/);
+  });
 
 test('a pod whose settings differ from those of new pods moves with a warning', async () => {
   const pod = JSON.parse(JSON.stringify(old).replace('concurrency', 'statNameLength')) as Pod;

@@ -11,8 +11,10 @@ import { variableOf } from './variables.ts';
 
 /** A bridge does not mount this. Istio's agent would find its own SDS socket there, and use or delete it as a credential socket. */
 export const credentialPath = '/var/run/secrets/credential-uds';
+export const usualConfigPath = '/etc/istio/proxy';
+export const sdsPath = '/var/run/secrets/workload-spiffe-uds';
 /** The files that the bridge writes must not replace those of the pod's own proxy. */
-export const writtenPaths = ['/etc/istio/proxy', '/var/run/secrets/workload-spiffe-uds', credentialPath];
+export const writtenPaths = [usualConfigPath, sdsPath, credentialPath];
 /** A bridge writes its files to the volume of one of these mounts, because the pod's own proxy has no sockets there. */
 export const sparePaths = ['/var/lib/istio/data', '/var/run/secrets/workload-spiffe-credentials'];
 

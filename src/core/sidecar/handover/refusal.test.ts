@@ -100,7 +100,10 @@ for (const [what, mountPath, volume, isShared, isRefused] of [
   ['another shared volume', '/var/log', { hostPath: {} }, true, false],
 ] as const)
   test(`a pod whose proxy mounts ${what} ${isRefused ? 'does not begin to move' : 'moves'}`, () => {
-    const volumeMounts = [{ name: 'v', mountPath }];
+    const volumeMounts = [
+      { name: 'v', mountPath },
+      { name: 'istio-data', mountPath: '/var/lib/istio/data' },
+    ];
     const spec = {
       containers: [{ name: 'app', volumeMounts: isShared ? [{ name: 'v', mountPath: '/v' }] : [] }],
       initContainers: [{ name: proxyName, volumeMounts }],

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { proxyOf } from './pod.ts';
 import { bridgeRefusal } from './refusal.ts';
+import { socketRefusal } from './socket-refusal.ts';
 import { injectedPod } from './testing/pod.ts';
 
 for (const [source, readOnly, isRefused] of [
@@ -17,3 +18,24 @@ for (const [source, readOnly, isRefused] of [
     const refusal = bridgeRefusal(injectedPod('a', { spec }), { revision: 'b', image: 'b', address: '' });
     assert.equal(refusal?.because.includes('/var/lib/istio/data') === true, isRefused);
   });
+
+const usual = ['/etc/istio/proxy', '/var/run/secrets/workload-spiffe-uds', '/var/lib/istio/data'];
+for (const [what, config, paths, expected] of [
+  ['the usual folders', '', usual, undefined],
+  ["Istio's spelling of the usual configPath", 'configPath: ./etc/istio/proxy', usual, undefined],
+  ['a configPath below the usual one', 'configPath: /etc/istio/proxy/a', usual, undefined],
+  ['a configPath outside of volumes', 'configPath: /tmp/envoy', usual, undefined],
+  ['a volume above the usual ones', '', [...usual, '/var/run', '/etc/istio'], undefined],
+  ['a configPath in its own volume', 'configPath: /run/envoy', [...usual, '/var/run/envoy/'], '/run/envoy'],
+  ['a configPath in the spare volume', '{"config_path": "/var/lib/istio/data/x"}', usual, '/var/lib/istio/data/x'],
+  ['no spare volume', '', usual.slice(0, 2), '/etc/istio/proxy'],
+  ['one volume for all secrets', '', ['/var/run/secrets', '/var/lib/istio/data'], usual[1]],
+] as const)
+  for (const place of ['annotation', 'PROXY_CONFIG'])
+    test(`a pod with ${what} (${place}) ${expected === undefined ? 'moves' : 'does not move'}`, () => {
+      const env = place === 'annotation' ? [] : [{ name: place, value: config.replace('_p', 'P') }];
+      const proxy = { name: 'istio-proxy', env, volumeMounts: paths.map((mountPath) => ({ name: 'a', mountPath })) };
+      const metadata = { name: 'web', annotations: { 'proxy.istio.io/config': place === 'annotation' ? config : '' } };
+      const refusal = socketRefusal({ metadata, spec: { containers: [proxy] } });
+      assert.equal(refusal?.because.split(' ').at(-1), expected);
+    });

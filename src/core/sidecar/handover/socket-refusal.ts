@@ -1,15 +1,17 @@
 // Why the volumes of a pod do not allow a bridge with its own sockets.
-import { sparePaths, writtenPaths } from './bridge.ts';
+import { textAt } from '../../std/json.ts';
+import { sdsPath, sparePaths, usualConfigPath, writtenPaths } from './bridge.ts';
 import type { Refusal } from './memory.ts';
 import { hasRunningBridge, type Pod, proxyName, proxyOf } from './pod.ts';
 import { isDrained } from './record.ts';
+import { configOf } from './variables.ts';
 
 const hint = 'restart the pod instead';
 
 /** A move that has begun is finished, because that ends its bridge. */
 export function socketRefusal(pod: Pod): Refusal | undefined {
   if (isDrained(pod) || hasRunningBridge(pod)) return undefined;
-  return sharedSocketRefusal(pod) ?? spareVolumeRefusal(pod);
+  return sharedSocketRefusal(pod) ?? spareVolumeRefusal(pod) ?? commonFolderRefusal(pod);
 }
 
 /**
@@ -22,9 +24,7 @@ function sharedSocketRefusal(pod: Pod): Refusal | undefined {
   const shared = [...foreignVolumes(pod), ...others.flatMap(({ volumeMounts = [] }) => volumeMounts)].map(
     ({ name }) => name,
   );
-  // In the proxy's image, /var/run is a link to /run.
-  const isWritten = (path: string): boolean =>
-    writtenPaths.includes(path.replace(/^\/run\//, '/var/run/').replace(/\/$/, ''));
+  const isWritten = (path: string): boolean => writtenPaths.map(folderOf).includes(folderOf(path));
   const mount = proxyOf(pod)?.volumeMounts?.find(
     ({ name, mountPath }) => isWritten(mountPath) && shared.includes(name),
   );
@@ -44,6 +44,32 @@ function spareVolumeRefusal(pod: Pod): Refusal | undefined {
     because: `a second proxy keeps its sockets in the volume at ${mount.mountPath}, which is not a writable emptyDir`,
     hint,
   };
+}
+
+/** A bridge gets another volume only at `writtenPaths`. In any other one, it would replace the sockets of the pod's own agent, and delete them at its end. */
+function commonFolderRefusal(pod: Pod): Refusal | undefined {
+  const mounts = (proxyOf(pod)?.volumeMounts ?? []).map(({ mountPath }) => mountPath);
+  const separate = mounts.some((path) => path === sparePaths[0]) ? writtenPaths : [];
+  const innermostFirst = mounts.toSorted((a, b) => folderOf(b).length - folderOf(a).length);
+  const common = [configPathOf(pod), sdsPath].find((path) => {
+    const mount = innermostFirst.find((each) => folderOf(path).startsWith(folderOf(each)));
+    return mount !== undefined && !separate.includes(mount);
+  });
+  if (common === undefined) return undefined;
+  return { because: `a second proxy would replace the sockets of its proxy in ${common}`, hint };
+}
+
+/** The folder of the agent's XDS socket. Agents prefer the pod's annotation to PROXY_CONFIG. */
+function configPathOf(pod: Pod): string {
+  const annotation = pod.metadata.annotations?.['proxy.istio.io/config'] ?? '';
+  const [, path] = /^(?![ \t]*#).*?\bconfig_?path["']? *: *["']?([^\s"',}]+)/im.exec(annotation) ?? [];
+  return path ?? textAt(configOf(proxyOf(pod)), 'configPath') ?? usualConfigPath;
+}
+
+/** An absolute path that ends with a slash. A proxy runs in `/`, and its /var/run is a link to /run. */
+function folderOf(path: string): string {
+  const names = path.split('/').filter((name) => name !== '' && name !== '.');
+  return ['', ...names, ''].join('/').replace(/^\/run\//, '/var/run/');
 }
 
 function foreignVolumes({ spec: { volumes = [] } }: Pod) {
