@@ -9,7 +9,7 @@ export interface PodRequest {
   /** Gets the whole lines of a successful response as they arrive, so that it can have any length. The body is then only the rest. */
   readonly onLines?: ((text: string) => void) | undefined;
   /**
-   * Runs when the connection is open. So the request cannot reach a process that starts later. If it rejects, nothing is sent, and the
+   * Runs when the connection is open. So the request cannot reach a process that starts later, unless this takes many seconds. If it rejects, nothing is sent, and the
    * request rejects with the same error.
    */
   readonly beforeSend?: (() => Promise<void>) | undefined;

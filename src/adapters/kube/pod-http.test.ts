@@ -99,3 +99,21 @@ test('beforeSend runs on the open connection, and its error stops the request', 
   await assert.rejects(podHttp(new KubeConfig())({ ...request, beforeSend }), (error) => error === refusal);
   assert.deepEqual(events, ['opened', 'asked', 'closed']);
 });
+
+for (const [idleMs, connections] of [
+  [60_000, 1],
+  [0, 2],
+] as const)
+  test(`a request whose connection may be idle for ${idleMs} ms opens ${connections}`, async (t) => {
+    const opened = t.mock.method(
+      PortForward.prototype,
+      'portForward',
+      (...args: Parameters<PortForward['portForward']>) => {
+        args[5]?.once('data', () => args[3].write(ok('done')));
+        return Promise.resolve({ addEventListener: () => {}, close: () => {} });
+      },
+    );
+    const beforeSend = t.mock.fn(() => setImmediate());
+    const { body } = await podHttp(new KubeConfig(), 60_000, idleMs)({ ...request, beforeSend });
+    assert.deepEqual([body, opened.mock.callCount(), beforeSend.mock.callCount()], ['done', connections, 1]);
+  });

@@ -13,10 +13,13 @@ import { countPassedBytes } from '../node/garbage.ts';
 import { readText } from './read-text.ts';
 import { takeTurns } from './take-turns.ts';
 
-/** @param timeoutMs for opening the connection and the answer together. It begins again after `beforeSend`. */
-export function podHttp(config: KubeConfig, timeoutMs = 10_000): PodHttp {
+/**
+ * @param timeoutMs for opening the connection and the answer together. It begins again after `beforeSend`.
+ * @param idleMs after a longer `beforeSend`, the request gets a new connection. Fairway's agent closes an idle one after 10 s.
+ */
+export function podHttp(config: KubeConfig, timeoutMs = 10_000, idleMs = 8000): PodHttp {
   const waitForTurn = takeTurns();
-  return async (request) => {
+  return async function send(request): ReturnType<PodHttp> {
     const client = await import('@kubernetes/client-node');
     const [fromPod, toPod, problems] = [new PassThrough(), new PassThrough(), new PassThrough()];
     let signal = AbortSignal.timeout(timeoutMs);
@@ -29,7 +32,9 @@ export function podHttp(config: KubeConfig, timeoutMs = 10_000): PodHttp {
     socket.addEventListener('close', () => problems.end());
     readInTurns(socket, (resume) => waitForTurn(namespace, resume));
     try {
+      const openedMs = performance.now();
       if (beforeSend !== undefined) signal = await beforeSend().then(() => AbortSignal.timeout(timeoutMs));
+      if (beforeSend && performance.now() - openedMs > idleMs) return await send({ ...request, beforeSend: undefined });
       return await Promise.race([exchange(request, join(fromPod, toPod), signal), failed]).catch(fail);
     } finally {
       socket.close();
