@@ -13,7 +13,8 @@ for (const [source, readOnly, isRefused] of [
 ] as const)
   test(`a pod with a ${readOnly ? 'read-only' : 'writable'} ${source} for the proxy's data ${isRefused ? 'does not move' : 'moves'}`, () => {
     const own = proxyOf(injectedPod('a')) ?? assert.fail();
-    const proxy = { ...own, volumeMounts: [{ name: 'wasm', mountPath: '/var/lib/istio/data', readOnly }] };
+    const data = { name: 'wasm', mountPath: '/var/lib/istio/data', readOnly };
+    const proxy = { ...own, volumeMounts: [{ name: 'istio-envoy', mountPath: '/etc/istio/proxy' }, data] };
     const spec = { containers: [{ name: 'app' }], initContainers: [proxy], volumes: [{ name: 'wasm', [source]: {} }] };
     const refusal = bridgeRefusal(injectedPod('a', { spec }), { revision: 'b', image: 'b', address: '' });
     assert.equal(refusal?.because.includes('/var/lib/istio/data') === true, isRefused);
@@ -28,14 +29,24 @@ for (const [what, config, paths, expected] of [
   ['a volume above the usual ones', '', [...usual, '/var/run', '/etc/istio'], undefined],
   ['a configPath in its own volume', 'configPath: /run/envoy', [...usual, '/var/run/envoy/'], '/run/envoy'],
   ['a configPath in the spare volume', '{"config_path": "/var/lib/istio/data/x"}', usual, '/var/lib/istio/data/x'],
-  ['no spare volume', '', usual.slice(0, 2), '/etc/istio/proxy'],
+  ['a variable CONFIG_PATH', 'proxyMetadata: {CONFIG_PATH: /var/lib/istio/data}', usual, undefined],
+  ['no spare volume', '', usual.slice(0, 2), usual[2]],
   ['one volume for all secrets', '', ['/var/run/secrets', '/var/lib/istio/data'], usual[1]],
 ] as const)
   for (const place of ['annotation', 'PROXY_CONFIG'])
     test(`a pod with ${what} (${place}) ${expected === undefined ? 'moves' : 'does not move'}`, () => {
-      const env = place === 'annotation' ? [] : [{ name: place, value: config.replace('_p', 'P') }];
-      const proxy = { name: 'istio-proxy', env, volumeMounts: paths.map((mountPath) => ({ name: 'a', mountPath })) };
+      const env = place === 'annotation' ? [] : [{ name: place, value: config }];
+      const proxy = {
+        name: 'istio-proxy',
+        env,
+        volumeMounts: paths.map((mountPath) => ({ name: mountPath, mountPath })),
+      };
       const metadata = { name: 'web', annotations: { 'proxy.istio.io/config': place === 'annotation' ? config : '' } };
       const refusal = socketRefusal({ metadata, spec: { containers: [proxy] } });
-      assert.equal(refusal?.because.split(' ').at(-1), expected);
+      assert.equal(refusal?.because.match(/\/\S+/)?.[0], expected);
     });
+
+test('a pod with one volume for its sockets and its data does not move', () => {
+  const proxy = { name: 'istio-proxy', volumeMounts: usual.map((mountPath) => ({ name: 'a', mountPath })) };
+  assert.match(socketRefusal({ metadata: { name: 'web' }, spec: { containers: [proxy] } })?.because ?? '', /separate/);
+});

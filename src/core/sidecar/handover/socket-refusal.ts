@@ -4,7 +4,7 @@ import { sdsPath, sparePaths, usualConfigPath, writtenPaths } from './bridge.ts'
 import type { Refusal } from './memory.ts';
 import { hasRunningBridge, type Pod, proxyName, proxyOf } from './pod.ts';
 import { isDrained } from './record.ts';
-import { configOf } from './variables.ts';
+import { annotatedConfigOf, configOf } from './variables.ts';
 
 const hint = 'restart the pod instead';
 
@@ -37,33 +37,33 @@ function sharedSocketRefusal(pod: Pod): Refusal | undefined {
 
 /** In a volume of several pods, a bridge would find the SDS socket of another pod's bridge, and take that pod's identity. */
 function spareVolumeRefusal(pod: Pod): Refusal | undefined {
-  const mount = proxyOf(pod)?.volumeMounts?.find(({ mountPath }) => mountPath === sparePaths[0]);
-  if (mount === undefined) return undefined;
-  if (mount.readOnly !== true && !foreignVolumes(pod).some(({ name }) => name === mount.name)) return undefined;
-  return {
-    because: `a second proxy keeps its sockets in the volume at ${mount.mountPath}, which is not a writable emptyDir`,
-    hint,
-  };
+  const mounts = proxyOf(pod)?.volumeMounts ?? [];
+  const written = mounts.filter(({ mountPath }) => writtenPaths.includes(mountPath));
+  if (written.length === 0) return undefined;
+  const spare = mounts.find(({ mountPath }) => mountPath === sparePaths[0]);
+  const isShared = [...foreignVolumes(pod), ...written].some(({ name }) => name === spare?.name);
+  if (spare !== undefined && spare.readOnly !== true && !isShared) return undefined;
+  return { because: `a second proxy needs a separate, writable emptyDir at ${sparePaths[0]} for its sockets`, hint };
 }
 
 /** A bridge gets another volume only at `writtenPaths`. In any other one, it would replace the sockets of the pod's own agent, and delete them at its end. */
 function commonFolderRefusal(pod: Pod): Refusal | undefined {
   const mounts = (proxyOf(pod)?.volumeMounts ?? []).map(({ mountPath }) => mountPath);
-  const separate = mounts.some((path) => path === sparePaths[0]) ? writtenPaths : [];
   const innermostFirst = mounts.toSorted((a, b) => folderOf(b).length - folderOf(a).length);
   const common = [configPathOf(pod), sdsPath].find((path) => {
     const mount = innermostFirst.find((each) => folderOf(path).startsWith(folderOf(each)));
-    return mount !== undefined && !separate.includes(mount);
+    return mount !== undefined && !writtenPaths.includes(mount);
   });
   if (common === undefined) return undefined;
   return { because: `a second proxy would replace the sockets of its proxy in ${common}`, hint };
 }
 
-/** The folder of the agent's XDS socket. Agents prefer the pod's annotation to PROXY_CONFIG. */
+/** The folder of the agent's XDS socket. */
 function configPathOf(pod: Pod): string {
-  const annotation = pod.metadata.annotations?.['proxy.istio.io/config'] ?? '';
-  const [, path] = /^(?![ \t]*#).*?\bconfig_?path["']? *: *["']?([^\s"',}]+)/im.exec(annotation) ?? [];
-  return path ?? textAt(configOf(proxyOf(pod)), 'configPath') ?? usualConfigPath;
+  const paths = [annotatedConfigOf(pod), configOf(proxyOf(pod))].flatMap(
+    (config) => textAt(config, 'configPath') ?? textAt(config, 'config_path') ?? [],
+  );
+  return paths[0] ?? usualConfigPath;
 }
 
 /** An absolute path that ends with a slash. A proxy runs in `/`, and its /var/run is a link to /run. */

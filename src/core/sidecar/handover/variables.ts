@@ -11,8 +11,17 @@ export function variableOf(container: Container | undefined, name: string): stri
 
 /** Empty if it is invalid: an owner may have written it into the pod. */
 export function configOf(proxy: Container | undefined): JsonObject {
+  return parseConfig(variableOf(proxy, 'PROXY_CONFIG'));
+}
+
+/** The settings in the pod's annotation, which agents prefer to PROXY_CONFIG. Empty if it is invalid. */
+export function annotatedConfigOf({ metadata }: Pod): JsonObject {
+  return parseConfig(metadata.annotations?.['proxy.istio.io/config']);
+}
+
+function parseConfig(text = ''): JsonObject {
   try {
-    return asObject(readYaml(variableOf(proxy, 'PROXY_CONFIG') ?? ''));
+    return asObject(readYaml(text));
   } catch (error) {
     if (error instanceof YamlError) return {};
     throw error;
