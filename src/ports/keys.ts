@@ -11,7 +11,7 @@ export interface HostKeys {
   readonly certificate: (pem: string) => CertificateFacts | undefined;
   /** Returns why the key does not match the first certificate of the chain; undefined if it matches. */
   readonly pairProblem: (chain: string, key: string) => string | undefined;
-  /** The SHA-256 of a PEM text in hexadecimal. The one of core would need 100 ms for a CA bundle. */
+  /** The SHA-256 of a PEM text in hexadecimal. Core's SHA-256 would need 100 ms for a CA bundle. */
   readonly fingerprint: (pem: string) => string;
 }
 

@@ -12,15 +12,22 @@ for (const [what, annotations, created, expected] of [
   ['nothing special', {}, held, undefined],
   ['a rejected dry run', {}, undefined, undefined],
   ['a label that Krispr keeps', {}, present, /has the revision 1-26-0/],
-  ['the present image', image('1.26.0'), held, /keeps the image/],
+  ['the present image', image('1.26.0'), held, /keep the proxy image/],
+  ['a later patch of the image', image('1.25.3'), held, /keep the proxy image/],
   ['the image of the hold', image('1.25.2'), held, undefined],
-  ['the present istiod', { 'sidecar.istio.io/discoveryAddress': address(present) }, held, /name istiod-1-26-0/],
+  ['the present istiod', { 'sidecar.istio.io/discoveryAddress': address(present) }, held, /keep istiod-1-26-0/],
+  [
+    'the default istiod',
+    { 'sidecar.istio.io/discoveryAddress': 'istiod.istio-system.svc:15012' },
+    held,
+    /keep istiod /,
+  ],
   ['that istiod in its config', { 'proxy.istio.io/config': `discoveryAddress: ${address(present)}` }, held, /istiod/],
   ['the istiod of the hold', { 'sidecar.istio.io/discoveryAddress': address(held) }, held, undefined],
 ] as const)
-  test(`a workload with ${what} ${expected === undefined ? 'is not reported' : 'does not follow a hold'}`, async () => {
+  test(`a workload with ${what} ${expected === undefined ? 'is not reported' : 'is reported'}`, async () => {
     const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'web', controller: true }];
-    const { metadata, spec } = injectedPod(present);
+    const { metadata, spec } = injectedPod(created ?? present);
     const items = [{ metadata: { ...metadata, ownerReferences }, spec }];
     const dryRun = created === undefined ? { status: 403, body: {} } : { status: 201, body: injectedPod(created) };
     const body = { items, spec: { template: { metadata: { annotations } } } };

@@ -1,19 +1,25 @@
 // The workloads whose new pods keep their proxy, or a part of it, during a hold.
 import type { Hold } from '../../core/rollout/hold/index.ts';
-import { pinnedProblems, unreachedHint } from '../../core/rollout/reach/index.ts';
-import type { Pod } from '../../core/sidecar/handover/index.ts';
+import { unreachedHint } from '../../core/rollout/reach/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
-import { asObject, textsAt } from '../../core/std/json.ts';
+import { asObject, textsAt, valueAt } from '../../core/std/json.ts';
+import { listNames } from '../../core/std/list-names.ts';
 import {
-  controllerKey,
   injectKey,
+  istiodService,
+  keysOf,
+  managedGatewayKey,
   namedServicesOf,
   ownerOf,
   pinnedImage,
+  podOwnerKey,
   proxyRevision,
   type Reader,
   revisionKey,
   revisionName,
+  versionOfImage,
+  versionOfRevision,
+  workloadSelector,
 } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { selectPods } from '../move/select-pods.ts';
@@ -22,50 +28,61 @@ import { mapConcurrently } from '../shared/map-concurrently.ts';
 import { otherRevision } from './hold-problems.ts';
 import { readTemplate } from './read-template.ts';
 
-type Reason = Required<Pick<Problem, 'message' | 'hint'>>;
 type Template = NonNullable<Awaited<ReturnType<typeof readTemplate>>>;
 
 /** @param isExplained another error already says why new pods get another revision, so no dry run repeats that */
 export async function readKeptProxies(cluster: Cluster, hold: Hold, isExplained: boolean): Promise<readonly Problem[]> {
-  const { namespace, revision } = hold;
+  const { namespace } = hold;
   const all = await selectPods(cluster, { namespace, workloads: [], selector: undefined, allNamespaces: true });
-  const pods = all.filter((pod) => otherRevision(pod, hold) !== undefined);
-  const oneOfEach = new Map(pods.map((pod) => [controllerKey(pod.metadata), pod]));
-  const found = await mapConcurrently([...oneOfEach], async ([owner, pod]) => {
-    const template = await readTemplate(cluster, ownerOf(pod), namespace);
-    if (template === undefined) return [];
-    const reasons = [
-      ...(isExplained ? [] : await readKeptRevision(cluster, template, hold)),
-      ...pinnedProblems(pinnedImage(template.at), revision),
-      ...keptControlPlane(template.at, pod, hold),
-    ];
-    return reasons.map(({ message, hint = '' }): Problem => {
-      const text = `new pods of ${owner} do not follow the hold: ${message}`;
-      return { code: 'hold-ignored', severity: 'error', path: namespace, message: text, hint };
-    });
-  });
+  // istiod writes the template of a Gateway's pods.
+  const pods = all.filter(({ metadata }) => metadata.labels?.[managedGatewayKey] === undefined);
+  const found = await mapConcurrently(
+    [...Map.groupBy(pods, (pod) => podOwnerKey(pod.metadata))],
+    async ([owner, own]) => {
+      const template = await readTemplate(cluster, own[0] && ownerOf(own[0]), namespace);
+      if (template === undefined) return [];
+      const isProven = own.every((pod) => otherRevision(pod, hold) === undefined);
+      const kept = isExplained || isProven ? [] : await readKeptRevision(cluster, template, hold);
+      return [...kept, ...keptImage(template.at, hold), ...keptControlPlanes(template.at, hold)].map(
+        (each): Problem => ({ ...each, path: namespace, message: `new pods of ${owner} ${each.message}` }),
+      );
+    },
+  );
   return found.flat();
 }
 
-/** Finds every reason for which Krispr keeps a label. A rejected dry run shows nothing. */
-async function readKeptRevision(
-  cluster: Cluster,
-  { controller, at }: Template,
-  hold: Hold,
-): Promise<readonly Reason[]> {
-  const annotations = await dryRunTemplate(cluster, hold.namespace, controller, asObject(at([])));
+/** Finds every case in which Krispr keeps a label. A rejected dry run shows nothing. */
+async function readKeptRevision(cluster: Cluster, template: Template, hold: Hold): Promise<readonly Problem[]> {
+  const annotations = await dryRunTemplate(cluster, hold.namespace, template.controller, asObject(template.at([])));
   if (typeof annotations === 'string') return [];
-  const labels = textsAt(asObject(at(['metadata'])), 'labels');
+  const labels = textsAt(asObject(template.at(['metadata'])), 'labels');
   const kept = proxyRevision({ labels, annotations });
   if (kept === undefined || revisionName(kept) === hold.revision) return [];
+  const message = `do not follow the hold: a dry-run pod with its template has the revision ${revisionName(kept)}`;
   const hasOwnProxy = (labels[injectKey] ?? annotations[injectKey]) === 'false';
-  const hint = hasOwnProxy ? unreachedHint('own-proxy') : `deploy it with the label ${revisionKey}=${hold.revision}`;
-  return [{ message: `a dry-run pod with its template has the revision ${revisionName(kept)}`, hint }];
+  const hint = hasOwnProxy ? unreachedHint('own-proxy') : labelHint(template, hold);
+  return [{ code: 'hold-ignored', severity: 'error', message, hint }];
 }
 
-function keptControlPlane(template: Reader, pod: Pod, hold: Hold): readonly Reason[] {
-  const service = `istiod-${otherRevision(pod, hold)}`;
-  if (namedServicesOf(template)?.includes(service) !== true) return [];
-  const hint = 'remove that address from the annotations, and deploy it';
-  return [{ message: `the annotations of its template name ${service} as control plane or CA`, hint }];
+function labelHint({ controller }: Template, { revision }: Hold): string {
+  return keysOf(workloadSelector(valueAt(controller, ['spec', 'selector']))).includes(revisionKey)
+    ? unreachedHint('selector')
+    : `if \`fairway doctor\` finds no obstacle, deploy it with the label ${revisionKey}=${revision}`;
+}
+
+/** A later patch counts too, because the hold may be meant to undo it. */
+function keptImage(template: Reader, { revision }: Hold): readonly Problem[] {
+  const [image, version] = [pinnedImage(template), versionOfRevision(revision)];
+  if (image === undefined || (version !== undefined && versionOfImage(image) === version)) return [];
+  const message = `keep the proxy image ${JSON.stringify(image)}, also during the hold`;
+  return [{ code: 'proxy-pinned', severity: 'warning', message, hint: unreachedHint('pinned-image') }];
+}
+
+function keptControlPlanes(template: Reader, { revision }: Hold): readonly Problem[] {
+  const others = new Set(namedServicesOf(template)?.filter((name) => /^istiod\b/.test(name)));
+  others.delete(istiodService(revision));
+  if (others.size === 0) return [];
+  const message = `keep ${listNames([...others])} as control plane or CA, also during the hold`;
+  const hint = 'remove that address from the annotations of the template';
+  return [{ code: 'proxy-pinned', severity: 'warning', message, hint }];
 }

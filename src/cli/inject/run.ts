@@ -2,8 +2,7 @@
 
 import { listItems, readValue, transformStream } from '../../core/formats/manifest/index.ts';
 import { ruleKinds } from '../../core/pod/refusal/index.ts';
-import type { Fleet } from '../../core/rollout/fleet/index.ts';
-import { unnamedCluster } from '../../core/rollout/fleet/index.ts';
+import { type Fleet, unnamedCluster } from '../../core/rollout/fleet/index.ts';
 import { revisionTrouble } from '../../core/rollout/spec/index.ts';
 import {
   indexProxyConfigs,

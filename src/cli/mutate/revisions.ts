@@ -2,8 +2,7 @@
 // functionConfig of a KRM function.
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Fleet } from '../../core/rollout/fleet/index.ts';
-import { unnamedCluster } from '../../core/rollout/fleet/index.ts';
+import { type Fleet, unnamedCluster } from '../../core/rollout/fleet/index.ts';
 import type { RevisionOf } from '../../core/rollout/mutate/index.ts';
 import type { Assignment } from '../../core/rollout/spec/index.ts';
 import { type Problem, SpecError } from '../../core/std/errors.ts';

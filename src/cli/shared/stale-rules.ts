@@ -2,8 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Snapshot } from '../../core/admission/injectors/index.ts';
 import type { ReadRules, Rules } from '../../core/admission/review/index.ts';
-import type { Fleet } from '../../core/rollout/fleet/index.ts';
-import { ownRates } from '../../core/rollout/fleet/index.ts';
+import { type Fleet, ownRates } from '../../core/rollout/fleet/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import { listNames } from '../../core/std/list-names.ts';
 import type { ApiServer } from '../../ports/cluster.ts';

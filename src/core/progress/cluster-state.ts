@@ -8,8 +8,8 @@ import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
 import { parseRfc3339 } from '../std/rfc3339.ts';
 import {
-  defaultRevision,
   type InjectedKinds,
+  istiodService,
   type Labels,
   type ManualGateway,
   mayHaveSidecars,
@@ -133,5 +133,5 @@ export function uncountedProblems(cluster: ClusterState): readonly Problem[] {
 /** The names that the Service of the revision's istiod may have. */
 export function istiodServices(revision: string, { inventory, fleet }: ClusterState): readonly string[] {
   const { discoveryAddress } = { ...fleet.revisions?.get(revision), ...inventory.revisions.get(revision) };
-  return [revision === defaultRevision ? 'istiod' : `istiod-${revision}`, ...(discoveryAddress?.split('.', 1) ?? [])];
+  return [istiodService(revision), ...(discoveryAddress?.split('.', 1) ?? [])];
 }

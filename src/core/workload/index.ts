@@ -77,7 +77,7 @@ export {
   type OutReason,
 } from './membership.ts';
 export { mergesMetrics, rootNamespaceOf } from './mesh-config.ts';
-export { namedServicesOf } from './named-services.ts';
+export { istiodService, namedServicesOf } from './named-services.ts';
 export {
   admitHint,
   adoptHint,

@@ -1,10 +1,15 @@
 // A pod's annotations can name its control plane or its CA. The pod then needs that istiod, whichever revision its proxy has.
 import { detachText } from '../std/detach.ts';
-import { labelText } from './labels.ts';
+import { defaultRevision, labelText } from './labels.ts';
 import type { Reader } from './own-proxy.ts';
 
 const setting = /\b(?:discovery_?address|CA_ADDR)["']? ?:[\s"']{1,80}([a-z0-9-]{1,63})[.:]/gi;
 const mostServices = 4;
+
+/** The Service of a revision's istiod, as Istio's chart calls it. */
+export function istiodService(revision: string): string {
+  return revision === defaultRevision ? 'istiod' : `istiod-${revision}`;
+}
 
 /** The Services that the annotations name as discoveryAddress or CA_ADDR, such as `istiod-1-25-2`. Undefined if there are none. */
 export function namedServicesOf(at: Reader): readonly string[] | undefined {

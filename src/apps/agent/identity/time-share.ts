@@ -10,7 +10,7 @@ const costFactor = 5;
 const burstMs = 200;
 
 export function timeShare(clock: Pick<HostClock, 'nowMs'>): TimeShare {
-  /** The time at which all earlier work is paid for. */
+  /** From this time on, the earlier work no longer counts. */
   let paidAtMs = 0;
   return (work) => {
     const startMs = clock.nowMs();

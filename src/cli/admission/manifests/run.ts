@@ -12,8 +12,7 @@ import {
   minPolicyMinor,
 } from '../../../core/admission/install/index.ts';
 import { readRules } from '../../../core/admission/review/index.ts';
-import type { Fleet } from '../../../core/rollout/fleet/index.ts';
-import { unnamedCluster } from '../../../core/rollout/fleet/index.ts';
+import { type Fleet, unnamedCluster } from '../../../core/rollout/fleet/index.ts';
 import { revisionTrouble } from '../../../core/rollout/spec/index.ts';
 import { type Problem, SpecError, UsageError } from '../../../core/std/errors.ts';
 import { isNamespaceName, namespaceRule } from '../../../core/std/object-name.ts';

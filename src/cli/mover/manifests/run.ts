@@ -1,8 +1,7 @@
 // `fairway mover manifests`: reads from fairway.yml which rights the mover needs, and prints the objects as YAML.
 import { groupResourceOf } from '../../../core/admission/install/index.ts';
 import { readRules } from '../../../core/admission/review/index.ts';
-import type { FleetMover, Way } from '../../../core/rollout/fleet/index.ts';
-import { unnamedMover } from '../../../core/rollout/fleet/index.ts';
+import { type FleetMover, unnamedMover, type Way } from '../../../core/rollout/fleet/index.ts';
 import { SpecError, UsageError } from '../../../core/std/errors.ts';
 import type { Io } from '../../shared/io.ts';
 import { writeProblems } from '../../shared/print.ts';
