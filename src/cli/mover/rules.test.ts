@@ -6,7 +6,10 @@ import type { Cluster } from '../../ports/cluster.ts';
 import { configMapSource, followFiles } from './rules.ts';
 
 const configMapWith = (own: string) => ({
-  data: { 'rollouts.yml': 'production: {a-1: 100}\n', 'fairway.yml': `clusters: {eu: {}, us: {${own}}}\n` },
+  data: {
+    'rollouts.yml': `production: {${own === '' ? 'b-2' : 'a-1'}: 100}\n`,
+    'fairway.yml': `mover: {pace: now}\nclusters: {eu: {}, us: {${own}}}\n`,
+  },
 });
 
 for (const [flags, own, waits] of [
@@ -16,7 +19,7 @@ for (const [flags, own, waits] of [
   [{ cluster: 'eu' }, 'rollouts: us.yml', false],
 ] as const)
   for (const isEdit of [true, false])
-    test(`with ${JSON.stringify(flags)} and ${own} ${isEdit ? 'in an edit' : 'at the start'}, upgrades ${waits ? 'wait' : 'go on'}`, async () => {
+    test(`with ${JSON.stringify(flags)} and ${own} ${isEdit ? 'in an edit' : 'at the start'}, the mover ${waits ? 'does not follow' : 'follows'} the shared rules`, async () => {
       let edit = (): void => assert.fail();
       const cluster = {
         send: () => Promise.resolve({ status: 200, body: configMapWith(isEdit ? '' : own) }),
@@ -29,7 +32,10 @@ for (const [flags, own, waits] of [
       const source = await configMapSource({ namespace: 'fairway-system', configMap: 'rules', ...flags }, ports);
       const errors: unknown[] = [];
       const files = followFiles(await source.read(), source, (error) => errors.push(error));
-      if (isEdit) edit();
+      edit();
       await setImmediate();
-      assert.deepEqual([files().fleet.mover.freezes.length, errors.length], waits ? [1, 1] : [0, 0]);
+      const { fleet, rules } = files();
+      assert.deepEqual([fleet.mover.freezes.length, errors.length], waits ? [1, 1] : [0, 0]);
+      const goesBack = fleet.mover.pace === 0 && JSON.stringify(rules.assignmentOf('web')).includes('a-1');
+      assert.equal(goesBack, !waits);
     });

@@ -61,14 +61,9 @@ export async function configMapSource(
 
 /** The last valid files. They are read in the background, so that a slow server delays no hold. */
 export function followFiles(first: Read, source: FilesSource, onError: (error: unknown) => void): () => Read {
-  const accept = (read: Read): Read => {
-    if (!areRulesGuessed(read.fleet, read.problems)) return read;
-    onError(new UsageError('clusters of fairway.yml have their own rules; name this cluster with --cluster'));
-    return frozen(read);
-  };
-  let last = accept(first);
+  let last = areRulesGuessed(first.fleet, first.problems) ? onlyHolds(first) : first;
   const refresh = async (): Promise<void> => {
-    last = await source.read().then(accept, (error: unknown) => {
+    last = await readCertain(source).catch((error: unknown) => {
       onError(error);
       return frozen(last);
     });
@@ -77,6 +72,19 @@ export function followFiles(first: Read, source: FilesSource, onError: (error: u
   repeat();
   source.onChange?.(() => void refresh());
   return () => last;
+}
+
+/** @throws as `readFiles`, and if the rules may be those of other clusters */
+async function readCertain(source: FilesSource): Promise<Read> {
+  const read = await source.read();
+  if (!areRulesGuessed(read.fleet, read.problems)) return read;
+  throw new UsageError('clusters of fairway.yml have their own rules; name this cluster with --cluster');
+}
+
+/** A move to a lower version passes a freeze only with `pace: now`, which is 0. */
+function onlyHolds(read: Read): Read {
+  const { mover } = read.fleet;
+  return frozen({ ...read, fleet: { ...read.fleet, mover: { ...mover, pace: mover.pace === 0 ? 1 : mover.pace } } });
 }
 
 /** Rules that the mover cannot read may be meant to stop the upgrade. So only holds and rollbacks go on, as in a freeze. */
