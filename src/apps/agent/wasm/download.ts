@@ -12,6 +12,8 @@ export interface Downloads extends DownloadOptions {
 export interface DownloadRequest {
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
+  /** Makes it a POST request. As with the headers, no other host gets these fields. */
+  readonly form?: Readonly<Record<string, string>> | undefined;
   /** No request is started after this time of the host's clock. */
   readonly untilMs: number;
   /** Limits the targets of redirects. A redirect that is not followed is the last response. */
@@ -49,9 +51,9 @@ function isTemporary(response: Downloaded): boolean {
 }
 
 async function fetchFollowing(downloads: Downloads, request: DownloadRequest): Promise<Downloaded> {
-  let { url, headers = {} } = request;
+  let { url, headers = {}, form } = request;
   for (let redirects = 0; redirects <= maxRedirects; redirects++) {
-    const response = await fetchOnce(downloads, { ...request, url, headers });
+    const response = await fetchOnce(downloads, { ...request, url, headers, form });
     const location =
       response.kind === 'answer' && response.status >= 300 && response.status < 400 && response.headers['location'];
     if (typeof location !== 'string') return response;
@@ -60,34 +62,42 @@ async function fetchFollowing(downloads: Downloads, request: DownloadRequest): P
     if (request.mayFollow?.(next) === false) return response;
     // Credentials are only for the first host, and stay encrypted.
     const { host, protocol } = new URL(url);
-    if (next.host !== host || (protocol === 'https:' && next.protocol !== protocol)) headers = {};
+    if (next.host !== host || (protocol === 'https:' && next.protocol !== protocol)) [headers, form] = [{}, undefined];
     url = next.href;
   }
   return failed(`more than ${maxRedirects} redirects`);
 }
 
-async function fetchOnce(downloads: Downloads, { url, headers = {}, untilMs }: DownloadRequest): Promise<Downloaded> {
-  const { host, isInsecure, requestTimeoutMs, maxBytes } = downloads;
-  const parsed = URL.parse(url);
-  if (parsed === null || !['http:', 'https:'].includes(parsed.protocol)) return failed(`${url} is not an HTTP URL`);
-  const tls = parsed.protocol === 'https:';
-  const remainingMs = untilMs - host.clock.nowMs();
-  if (remainingMs <= 0) return failed('timed out');
-  const response = await host.net.fetch({
-    method: 'GET',
-    host: parsed.hostname.replace(/^\[(.*)\]$/, '$1'),
-    port: parsed.port === '' ? (tls ? 443 : 80) : Number(parsed.port),
-    path: `${parsed.pathname}${parsed.search}`,
+/** A timer can fire a little early. */
+const timerErrorMs = 5;
+
+async function fetchOnce(downloads: Downloads, request: DownloadRequest): Promise<Downloaded> {
+  const { host, isInsecure, requestTimeoutMs, maxBytes, env: proxyEnv } = downloads;
+  const url = URL.parse(request.url);
+  if (url === null || !['http:', 'https:'].includes(url.protocol)) return failed(`${request.url} is not an HTTP URL`);
+  const beganMs = host.clock.nowMs();
+  const timeoutMs = Math.min(requestTimeoutMs, request.untilMs - beganMs);
+  if (timeoutMs <= 0) return failed('timed out');
+  const settings = { verify: !isInsecure(url.host), timeoutMs, maxBytes, proxyEnv };
+  const response = await host.net.fetch({ ...httpRequestOf(url, request), ...settings });
+  if (response.kind === 'failed') return response;
+  if (response.cut) return failed(`more than ${maxBytes} bytes`);
+  // A time-out closes the connection, and a body without a length then looks complete.
+  return host.clock.nowMs() - beganMs > timeoutMs - timerErrorMs ? failed('timed out') : response;
+}
+
+function httpRequestOf(url: URL, { headers, form }: DownloadRequest) {
+  const tls = url.protocol === 'https:';
+  const type = form && { 'content-type': 'application/x-www-form-urlencoded' };
+  return {
+    ...(form === undefined ? { method: 'GET' } : { method: 'POST', body: new URLSearchParams(form).toString() }),
+    host: url.hostname.replace(/^\[(.*)\]$/, '$1'),
+    port: url.port === '' ? (tls ? 443 : 80) : Number(url.port),
+    path: `${url.pathname}${url.search}`,
     // Web application firewalls reject requests without a user agent.
-    headers: { host: parsed.host, 'user-agent': 'fairway-agent', ...loginOf(parsed), ...headers },
+    headers: { host: url.host, 'user-agent': 'fairway-agent', ...loginOf(url), ...type, ...headers },
     tls,
-    verify: !isInsecure(parsed.host),
-    timeoutMs: Math.min(requestTimeoutMs, remainingMs),
-    maxBytes,
-    proxyEnv: downloads.env,
-  });
-  if (response.kind === 'answer' && response.cut) return failed(`more than ${maxBytes} bytes`);
-  return response;
+  };
 }
 
 /** The name and the password in a URL. */

@@ -1,6 +1,7 @@
 // Parses OCI image references, manifests, authentication challenges of registries, and pull secrets. Sources:
 // github.com/google/go-containerregistry and the OCI distribution specification.
 import { isObject, objectAt, objectsAt, parseObject, textAt } from '../../std/json.ts';
+import { encodeUtf8 } from '../../std/utf8.ts';
 
 export interface ImageReference {
   /** host[:port]. */
@@ -73,11 +74,12 @@ export interface Challenge {
   readonly scope: string;
 }
 
-/** Parses a WWW-Authenticate header; undefined if its scheme is not supported. */
+/** The first supported challenge of a WWW-Authenticate header; undefined if it has none. */
 export function parseChallenge(header: string): Challenge | undefined {
-  const scheme = /^\s*(basic|bearer)\b/i.exec(header)?.[1]?.toLowerCase();
+  const [, word = '', rest = ''] = /(?:^|,)\s*(basic|bearer)\b(.*)/i.exec(header) ?? [];
+  const scheme = word.toLowerCase();
   if (scheme !== 'basic' && scheme !== 'bearer') return undefined;
-  const part = (name: string): string => new RegExp(`\\b${name}="([^"]*)"`, 'i').exec(header)?.[1] ?? '';
+  const part = (name: string): string => new RegExp(`\\b${name}="([^"]*)"`, 'i').exec(rest)?.[1] ?? '';
   return { scheme, realm: part('realm'), service: part('service'), scope: part('scope') };
 }
 
@@ -100,12 +102,19 @@ export function findCredential(secret: string, registry: string): Credential | u
   const names = Object.keys(auths);
   const found = auths[names.includes(registry) ? registry : (names.find((name) => hostOf(name) === registry) ?? '')];
   if (!isObject(found)) return undefined;
-  const auth = textAt(found, 'auth') ?? '';
-  if (auth !== '') return { kind: 'encoded', text: auth };
-  return { kind: 'plain', user: textAt(found, 'username') ?? '', password: textAt(found, 'password') ?? '' };
+  const field = (name: string): string | undefined => textAt(found, name) || undefined;
+  const [user, password] = [field('username') ?? '', field('password') ?? ''];
+  const login = user + password === '' ? undefined : encodeUtf8(`${user}:${password}`).toBase64();
+  // Secrets that were written with the command `base64` can have line breaks.
+  const basic = field('auth')?.replaceAll(/[\r\n]/g, '') ?? login;
+  return { basic, registryToken: field('registrytoken'), identityToken: field('identitytoken') };
 }
 
-export type Credential =
+export interface Credential {
   /** `user:password` in base64. */
-  | { readonly kind: 'encoded'; readonly text: string }
-  | { readonly kind: 'plain'; readonly user: string; readonly password: string };
+  readonly basic: string | undefined;
+  /** A bearer token for the registry itself. */
+  readonly registryToken: string | undefined;
+  /** An OAuth refresh token for the token server. */
+  readonly identityToken: string | undefined;
+}

@@ -201,8 +201,8 @@ test('credentials are found in pull secrets', () => {
       'other.test': { auth: '', username: 'u', password: 'p' },
     },
   });
-  assert.deepEqual(findCredential(secret, 'registry.test'), { kind: 'encoded', text: 'dTpw' });
-  assert.deepEqual(findCredential(secret, 'other.test'), { kind: 'plain', user: 'u', password: 'p' });
+  assert.equal(findCredential(secret, 'registry.test')?.basic, 'dTpw');
+  assert.equal(findCredential(secret, 'other.test')?.basic, 'dTpw');
   assert.equal(findCredential(secret, 'else.test'), undefined);
   assert.equal(findCredential('no JSON', 'registry.test'), undefined);
 });
