@@ -2,7 +2,7 @@
 // functionConfig of a KRM function.
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type Fleet, unnamedCluster } from '../../core/rollout/fleet/index.ts';
+import type { Fleet } from '../../core/rollout/fleet/index.ts';
 import type { RevisionOf } from '../../core/rollout/mutate/index.ts';
 import type { Assignment } from '../../core/rollout/spec/index.ts';
 import { type Problem, SpecError } from '../../core/std/errors.ts';
@@ -31,6 +31,8 @@ type Texts = Readonly<Record<string, string>>;
 export async function loadRevisions(flags: RevisionFlags, io: Io, texts: Texts = {}): Promise<Revisions> {
   const given = { io, texts };
   const revisions = await (flags.revision === undefined ? resolved(flags, given) : fixed(flags.revision, flags, given));
+  if (revisions.fleet === undefined) return revisions;
+  const { unnamedCluster } = await import('../../core/rollout/fleet/index.ts');
   const warnings = unnamedCluster(flags.cluster, revisions.fleet);
   if (warnings.length === 0) return revisions;
   (await import('../shared/print.ts')).writeProblems(warnings, io);
