@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import type { Writable } from 'node:stream';
+import { PassThrough, type Writable } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { KubeConfig, PortForward } from '@kubernetes/client-node';
@@ -116,4 +116,22 @@ for (const [idleMs, connections] of [
     const beforeSend = t.mock.fn(() => setImmediate());
     const { body } = await podHttp(new KubeConfig(), 60_000, idleMs)({ ...request, beforeSend });
     assert.deepEqual([body, opened.mock.callCount(), beforeSend.mock.callCount()], ['done', connections, 1]);
+  });
+
+for (const isRejected of [false, true])
+  test(`what a pod sends before its request is not kept, ${isRejected ? 'also after an error of' : 'during'} beforeSend`, async (t) => {
+    let fromPod: Writable = new PassThrough();
+    t.mock.method(PortForward.prototype, 'portForward', (...args: Parameters<PortForward['portForward']>) => {
+      fromPod = args[3];
+      args[5]?.once('data', () => fromPod.write(ok('done')));
+      return Promise.resolve({ addEventListener: () => {}, close: () => {} });
+    });
+    const flood = async (): Promise<void> => {
+      for (let i = 0; i < 10; i++) await setImmediate(fromPod.write(Buffer.alloc(2 ** 20)));
+      assert.equal(fromPod.writableLength, 0);
+    };
+    const beforeSend = isRejected ? () => Promise.reject(new Error('too late')) : flood;
+    const response = podHttp(new KubeConfig())({ ...request, beforeSend });
+    if (isRejected) await assert.rejects(response).then(flood);
+    else assert.equal((await response).body, 'done');
   });

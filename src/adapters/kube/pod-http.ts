@@ -27,19 +27,28 @@ export function podHttp(config: KubeConfig, timeoutMs = 10_000, idleMs = 8000): 
     const { namespace, pod, port, beforeSend } = request;
     const open = () => new client.PortForward(config).portForward(namespace, pod, [port], fromPod, problems, toPod);
     const socket = await within(signal, repeatRefused(open)).catch(fail);
-    const failed = failureIn(problems);
-    failed.catch(() => undefined);
-    socket.addEventListener('close', () => problems.end());
+    const failed = failureOn(socket, problems);
     readInTurns(socket, (resume) => waitForTurn(namespace, resume));
     try {
-      const openedMs = performance.now();
-      if (beforeSend !== undefined) signal = await beforeSend().then(() => AbortSignal.timeout(timeoutMs));
-      if (beforeSend && performance.now() - openedMs > idleMs) return await send({ ...request, beforeSend: undefined });
-      return await Promise.race([exchange(request, join(fromPod, toPod), signal), failed]).catch(fail);
+      const waitedMs = beforeSend && (await discardDuring(fromPod, beforeSend));
+      if (waitedMs !== undefined) signal = AbortSignal.timeout(timeoutMs);
+      if (waitedMs === undefined || waitedMs <= idleMs)
+        return await Promise.race([exchange(request, join(fromPod, toPod), signal), failed]).catch(fail);
     } finally {
+      fromPod.resume();
       socket.close();
     }
+    return await send({ ...request, beforeSend: undefined });
   };
+}
+
+/** Returns the duration of the work in milliseconds. The library ignores back pressure, so a pod could fill the memory meanwhile. */
+async function discardDuring(fromPod: Readable, work: () => Promise<void>): Promise<number> {
+  const beganMs = performance.now();
+  fromPod.resume();
+  await work();
+  fromPod.pause();
+  return performance.now() - beganMs;
 }
 
 function failureOf({ namespace, pod, port, path }: PodRequest, cause: unknown, hasTimedOut: boolean): TransientError {
@@ -50,8 +59,12 @@ function failureOf({ namespace, pod, port, path }: PodRequest, cause: unknown, h
   });
 }
 
-async function failureIn(problems: Readable): Promise<never> {
-  throw new Error((await text(problems)) || 'the connection was closed');
+/** Rejects when the connection closes. That may be ignored. */
+function failureOn(socket: Forwarded, problems: PassThrough): Promise<never> {
+  socket.addEventListener('close', () => problems.end());
+  const failed = text(problems).then((reason) => Promise.reject(new Error(reason || 'the connection was closed')));
+  failed.catch(() => undefined);
+  return failed;
 }
 
 type Forwarded = Awaited<ReturnType<PortForward['portForward']>>;
