@@ -42,7 +42,7 @@ export function podHttp(config: KubeConfig, timeoutMs = 10_000, idleMs = 8000): 
   };
 }
 
-/** Returns the duration of the work in milliseconds. The library ignores back pressure, so a pod could fill the memory meanwhile. */
+/** Discards the pod's data during the work, because the library would buffer it without a limit. Returns the duration in milliseconds. */
 async function discardDuring(fromPod: Readable, work: () => Promise<void>): Promise<number> {
   const beganMs = performance.now();
   fromPod.resume();
@@ -59,7 +59,7 @@ function failureOf({ namespace, pod, port, path }: PodRequest, cause: unknown, h
   });
 }
 
-/** Rejects when the connection closes. That may be ignored. */
+/** Rejects when the connection closes. The caller need not handle that. */
 function failureOn(socket: Forwarded, problems: PassThrough): Promise<never> {
   socket.addEventListener('close', () => problems.end());
   const failed = text(problems).then((reason) => Promise.reject(new Error(reason || 'the connection was closed')));

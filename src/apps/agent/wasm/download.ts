@@ -12,7 +12,7 @@ export interface Downloads extends DownloadOptions {
 export interface DownloadRequest {
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Makes it a POST request. As with the headers, no other host gets these fields. */
+  /** If set, the request is a POST with these fields. A redirect to another host drops them. */
   readonly form?: Readonly<Record<string, string>> | undefined;
   /** No request is started after this time of the host's clock. */
   readonly untilMs: number;

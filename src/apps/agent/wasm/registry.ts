@@ -64,8 +64,9 @@ function registryClient(downloads: Downloads, { registry, repository }: ImageRef
     };
     let response = await get();
     const authorized = await logIn(downloads, { ...image, registry, repository }, response);
-    if (authorized?.kind === 'failed') return authorized;
-    if (authorized !== undefined) {
+    if (response.kind === 'answer' && authorized?.kind === 'failed')
+      return failed(`${base}/${path}: status ${response.status}, and the login failed: ${authorized.problem}`);
+    if (authorized?.kind === 'authorized') {
       authorization = authorized.header;
       response = await get();
     }
