@@ -32,10 +32,10 @@ for (const [flags, own, waits] of [
       const source = await configMapSource({ namespace: 'fairway-system', configMap: 'rules', ...flags }, ports);
       const errors: unknown[] = [];
       const files = followFiles(await source.read(), source, (error) => errors.push(error));
-      edit();
+      if (isEdit) edit();
       await setImmediate();
       const { fleet, rules } = files();
       assert.deepEqual([fleet.mover.freezes.length, errors.length], waits ? [1, 1] : [0, 0]);
-      const goesBack = fleet.mover.pace === 0 && JSON.stringify(rules.assignmentOf('web')).includes('a-1');
-      assert.equal(goesBack, !waits);
+      assert.equal(fleet.mover.pace === 0, !waits, 'rollbacks go on');
+      assert.match(JSON.stringify(rules.assignmentOf('web')), waits && isEdit ? /b-2/ : /a-1/);
     });

@@ -61,9 +61,15 @@ export async function configMapSource(
 
 /** The last valid files. They are read in the background, so that a slow server delays no hold. */
 export function followFiles(first: Read, source: FilesSource, onError: (error: unknown) => void): () => Read {
-  let last = areRulesGuessed(first.fleet, first.problems) ? onlyHolds(first) : first;
+  let last = first;
+  const accept = (read: Read): Read => {
+    if (!areRulesGuessed(read.fleet, read.problems)) return read;
+    onError(new UsageError('clusters of fairway.yml have their own rules; name this cluster with --cluster'));
+    return limitToHolds(last);
+  };
+  last = accept(first);
   const refresh = async (): Promise<void> => {
-    last = await readCertain(source).catch((error: unknown) => {
+    last = await source.read().then(accept, (error: unknown) => {
       onError(error);
       return frozen(last);
     });
@@ -74,15 +80,8 @@ export function followFiles(first: Read, source: FilesSource, onError: (error: u
   return () => last;
 }
 
-/** @throws as `readFiles`, and if the rules may be those of other clusters */
-async function readCertain(source: FilesSource): Promise<Read> {
-  const read = await source.read();
-  if (!areRulesGuessed(read.fleet, read.problems)) return read;
-  throw new UsageError('clusters of fairway.yml have their own rules; name this cluster with --cluster');
-}
-
-/** A move to a lower version passes a freeze only with `pace: now`, which is 0. */
-function onlyHolds(read: Read): Read {
+/** Also replaces `pace: now` (0), because it lets pods roll back during a freeze. A mover for machines always has a name. */
+function limitToHolds(read: Read): Read {
   const { mover } = read.fleet;
   return frozen({ ...read, fleet: { ...read.fleet, mover: { ...mover, pace: mover.pace === 0 ? 1 : mover.pace } } });
 }
