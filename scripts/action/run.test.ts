@@ -288,7 +288,7 @@ test('action: a folder whose name is not UTF-8 does not make it list a folder of
     script: String.raw`mkdir -p m/$'\xff' ../private; touch ../private/unknown.yml; ln -s ../../private m/$'\xef\xbf\xbd'`,
     env: { MODE: 'mutate', MANIFESTS: 'm' },
   });
-  assert.match(summary, /cannot read m\/.: it leads out of the checkout/, stderr);
+  assert.match(summary, /cannot read m\/.: its name is not UTF-8/, stderr);
 });
 
 test('action: links inside the checkout are followed, and links that are not read do no harm', () => {

@@ -1,8 +1,8 @@
 // Finds the manifests below a folder, except those that .fairwayignore excludes, in an order that does not depend on the disk.
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
+import { UsageError } from '../../core/std/errors.ts';
 import { compareCodePoints } from '../../core/std/order.ts';
-import { pathToRead } from '../shared/checkout.ts';
 import type { Io } from '../shared/io.ts';
 import { type Ignores, ignoresAt, ignoresOf, isIgnored } from './ignore.ts';
 
@@ -18,14 +18,15 @@ export function filesBelow(folder: string, io: Pick<Io, 'cwd' | 'env'>): readonl
 /** Links to folders are not followed, because they may form cycles or leave the folder. */
 function walk(folder: string, io: Pick<Io, 'cwd' | 'env'>, ignores: Ignores): readonly string[] {
   const at = resolve(io.cwd, folder);
-  const entries = readdirSync(pathToRead(folder, io), { withFileTypes: true }).sort((a, b) =>
-    compareCodePoints(a.name, b.name),
-  );
+  const entries = readdirSync(at, { withFileTypes: true }).sort((a, b) => compareCodePoints(a.name, b.name));
   return entries.flatMap((entry) => {
     const name = join(folder, entry.name);
     const path = join(at, entry.name);
     const isFolder = entry.isDirectory();
     if (entry.name.startsWith('.') || entry.name === 'node_modules' || isIgnored(ignores, path, isFolder)) return [];
+    // Node decodes bytes that are not UTF-8 to this character. The result then names another entry, which can be a link.
+    if (isFolder && entry.name.includes('\uFFFD'))
+      throw new UsageError(`cannot read ${name}: its name is not UTF-8`, { hint: 'rename the folder' });
     if (isFolder) return walk(name, io, ignoresOf(path, ignores, io));
     const isManifest = manifestName.test(entry.name) || entry.name === kustomizationName;
     return isManifest && isFile(entry, path) ? [relativeName(name)] : [];
