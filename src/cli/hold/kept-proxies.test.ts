@@ -10,7 +10,7 @@ const address = (revision: string) => `istiod-${revision}.istio-system.svc:15012
 
 for (const [what, annotations, created, expected] of [
   ['nothing special', {}, held, undefined],
-  ['a rejected dry run', {}, undefined, undefined],
+  ['a rejected dry run', {}, undefined, /may not follow/],
   ['a label that Krispr keeps', {}, present, /has the revision 1-26-0/],
   ['the present image', image('1.26.0'), held, /keep the proxy image/],
   ['a later patch of the image', image('1.25.3'), held, /keep the proxy image/],

@@ -51,10 +51,13 @@ export async function readKeptProxies(cluster: Cluster, hold: Hold, isExplained:
   return found.flat();
 }
 
-/** Finds every case in which Krispr keeps a label. A rejected dry run shows nothing. */
+/** Finds every case in which Krispr keeps a label. */
 async function readKeptRevision(cluster: Cluster, template: Template, hold: Hold): Promise<readonly Problem[]> {
   const annotations = await dryRunTemplate(cluster, hold.namespace, template.controller, asObject(template.at([])));
-  if (typeof annotations === 'string') return [];
+  if (typeof annotations === 'string') {
+    const message = `may not follow the hold; a dry-run pod with its template was rejected: ${annotations}`;
+    return [{ code: 'hold-ignored', severity: 'warning', message, hint: 'check the revision of its next pod' }];
+  }
   const labels = textsAt(asObject(template.at(['metadata'])), 'labels');
   const kept = proxyRevision({ labels, annotations });
   if (kept === undefined || revisionName(kept) === hold.revision) return [];
