@@ -4,8 +4,12 @@ import { isAbsolute, relative, sep } from 'node:path';
 /** Like `pathBelow`, for two results of `realpath`. Also undefined if a name in the path is not UTF-8. */
 export function realPathBelow(realFolder: string, realPath: string): string | undefined {
   const inner = pathBelow(realFolder, realPath);
-  // Node decodes bytes that are not UTF-8 to this character. The result then names another file, which can be a link.
-  return inner?.includes('\uFFFD') === true ? undefined : inner;
+  return inner !== undefined && hasInvalidUtf8(inner) ? undefined : inner;
+}
+
+/** Node decodes bytes that are not UTF-8 to U+FFFD. The result then names another file, which can be a link. */
+export function hasInvalidUtf8(path: string): boolean {
+  return path.includes('\uFFFD');
 }
 
 /** The path relative to the folder, without following links. Undefined if it is not in the folder. */

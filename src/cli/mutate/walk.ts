@@ -1,6 +1,7 @@
 // Finds the manifests below a folder, except those that .fairwayignore excludes, in an order that does not depend on the disk.
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
+import { hasInvalidUtf8 } from '../../adapters/node/path-below.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { compareCodePoints } from '../../core/std/order.ts';
 import type { Io } from '../shared/io.ts';
@@ -24,8 +25,7 @@ function walk(folder: string, io: Pick<Io, 'cwd' | 'env'>, ignores: Ignores): re
     const path = join(at, entry.name);
     const isFolder = entry.isDirectory();
     if (entry.name.startsWith('.') || entry.name === 'node_modules' || isIgnored(ignores, path, isFolder)) return [];
-    // Node decodes bytes that are not UTF-8 to this character. The result then names another entry, which can be a link.
-    if (isFolder && entry.name.includes('\uFFFD'))
+    if (isFolder && hasInvalidUtf8(entry.name))
       throw new UsageError(`cannot read ${name}: its name is not UTF-8`, { hint: 'rename the folder' });
     if (isFolder) return walk(name, io, ignoresOf(path, ignores, io));
     const isManifest = manifestName.test(entry.name) || entry.name === kustomizationName;
