@@ -104,7 +104,7 @@ for (const [idleMs, connections] of [
   [60_000, 1],
   [0, 2],
 ] as const)
-  test(`a request whose connection may be idle for ${idleMs} ms opens ${connections}`, async (t) => {
+  test(`a request ${connections === 1 ? 'keeps its connection after a short' : 'gets a new connection after a long'} beforeSend`, async (t) => {
     const opened = t.mock.method(
       PortForward.prototype,
       'portForward',
@@ -119,7 +119,7 @@ for (const [idleMs, connections] of [
   });
 
 for (const isRejected of [false, true])
-  test(`what a pod sends before its request is not kept, ${isRejected ? 'also after an error of' : 'during'} beforeSend`, async (t) => {
+  test(`a pod's data is discarded ${isRejected ? 'after beforeSend has failed' : 'during beforeSend'}`, async (t) => {
     let fromPod: Writable = new PassThrough();
     t.mock.method(PortForward.prototype, 'portForward', (...args: Parameters<PortForward['portForward']>) => {
       fromPod = args[3];

@@ -15,7 +15,7 @@ import { takeTurns } from './take-turns.ts';
 
 /**
  * @param timeoutMs for opening the connection and the answer together. It begins again after `beforeSend`.
- * @param idleMs after a longer `beforeSend`, the request gets a new connection. Fairway's agent closes an idle one after 10 s.
+ * @param idleMs if `beforeSend` takes longer, the request gets a new connection. Fairway's agent closes an idle one after 10 s.
  */
 export function podHttp(config: KubeConfig, timeoutMs = 10_000, idleMs = 8000): PodHttp {
   const waitForTurn = takeTurns();
@@ -30,9 +30,9 @@ export function podHttp(config: KubeConfig, timeoutMs = 10_000, idleMs = 8000): 
     const failed = failureOn(socket, problems);
     readInTurns(socket, (resume) => waitForTurn(namespace, resume));
     try {
-      const waitedMs = beforeSend && (await discardDuring(fromPod, beforeSend));
-      if (waitedMs !== undefined) signal = AbortSignal.timeout(timeoutMs);
-      if (waitedMs === undefined || waitedMs <= idleMs)
+      const waitedMs = beforeSend === undefined ? 0 : await discardDuring(fromPod, beforeSend);
+      if (beforeSend !== undefined) signal = AbortSignal.timeout(timeoutMs);
+      if (waitedMs <= idleMs)
         return await Promise.race([exchange(request, join(fromPod, toPod), signal), failed]).catch(fail);
     } finally {
       fromPod.resume();

@@ -48,8 +48,8 @@ export class Handover {
     this.#move = move;
     this.#pod = new PodClient(context, move);
     this.#claim = new Claim(this.#pod, context.nowMs);
-    const claimed = new PodClient(context, move, () => this.#claim.renew());
-    this.#changes = new PodChanges(claimed, this.#claim, move, context.nowMs);
+    const renewingClient = new PodClient(context, move, () => this.#claim.renew());
+    this.#changes = new PodChanges(renewingClient, this.#claim, move, context.nowMs);
     this.#watch = new PodWatch((...request) => this.#pod.request(...request), context, move);
     this.#began.set('call', context.nowMs());
   }

@@ -73,7 +73,7 @@ function labelHint({ controller }: Template, { revision }: Hold): string {
     : `if \`fairway doctor\` finds no obstacle, deploy it with the label ${revisionKey}=${revision}`;
 }
 
-/** A later patch counts too, because the hold may be meant to undo it. */
+/** Also warns of a later patch release, because the hold may be meant to undo that release. */
 function keptImage(template: Reader, { revision }: Hold): readonly Problem[] {
   const [image, version] = [pinnedImage(template), versionOfRevision(revision)];
   if (image === undefined || (version !== undefined && versionOfImage(image) === version)) return [];

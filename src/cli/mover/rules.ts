@@ -80,7 +80,10 @@ export function followFiles(first: Read, source: FilesSource, onError: (error: u
   return () => last;
 }
 
-/** Also replaces `pace: now` (0), because it lets pods roll back during a freeze. A mover for machines always has a name. */
+/**
+ * Stops all moves except those of holds. A freeze is not enough: with `pace: now` (0), pods still roll back.
+ * Machines are not affected, because `--machines` requires `--cluster`.
+ */
 function limitToHolds(read: Read): Read {
   const { mover } = read.fleet;
   return frozen({ ...read, fleet: { ...read.fleet, mover: { ...mover, pace: mover.pace === 0 ? 1 : mover.pace } } });

@@ -116,7 +116,7 @@ function systemRoots(sources: SecretSources): Secret | undefined {
 
 /**
  * A version is a hash without the key, so that it reveals nothing about it. A key never changes without its certificate.
- * Each result of a file is hashed once, because a tenant can give it thousands of names.
+ * The content of a file is hashed only once, because a tenant can spell its path in thousands of ways.
  */
 function versions({ keys }: Host): (secret: Secret) => string {
   const known = new WeakMap<Secret, string>();

@@ -88,14 +88,14 @@ async function fetchOnce(downloads: Downloads, request: DownloadRequest): Promis
 
 function httpRequestOf(url: URL, { headers, form }: DownloadRequest) {
   const tls = url.protocol === 'https:';
-  const type = form && { 'content-type': 'application/x-www-form-urlencoded' };
+  const contentType = form && { 'content-type': 'application/x-www-form-urlencoded' };
   return {
     ...(form === undefined ? { method: 'GET' } : { method: 'POST', body: new URLSearchParams(form).toString() }),
     host: url.hostname.replace(/^\[(.*)\]$/, '$1'),
     port: url.port === '' ? (tls ? 443 : 80) : Number(url.port),
     path: `${url.pathname}${url.search}`,
     // Web application firewalls reject requests without a user agent.
-    headers: { host: url.host, 'user-agent': 'fairway-agent', ...loginOf(url), ...type, ...headers },
+    headers: { host: url.host, 'user-agent': 'fairway-agent', ...loginOf(url), ...contentType, ...headers },
     tls,
   };
 }

@@ -46,7 +46,7 @@ function spareVolumeRefusal(pod: Pod): Refusal | undefined {
   return { because: `a second proxy needs a separate, writable emptyDir at ${sparePaths[0]} for its sockets`, hint };
 }
 
-/** A bridge gets another volume only at `writtenPaths`. In any other one, it would replace the sockets of the pod's own agent, and delete them at its end. */
+/** A bridge shares all volumes with the pod's own proxy, except those at `writtenPaths`. In a shared one, it would replace that proxy's sockets. */
 function commonFolderRefusal(pod: Pod): Refusal | undefined {
   const mounts = (proxyOf(pod)?.volumeMounts ?? []).map(({ mountPath }) => mountPath);
   const innermostFirst = mounts.toSorted((a, b) => folderOf(b).length - folderOf(a).length);
@@ -72,6 +72,7 @@ function folderOf(path: string): string {
   return ['', ...names, ''].join('/').replace(/^\/run\//, '/var/run/');
 }
 
+/** The volumes that are not an emptyDir. Other pods or the node may use them too. */
 function foreignVolumes({ spec: { volumes = [] } }: Pod) {
   return volumes.filter(({ emptyDir }) => emptyDir === undefined);
 }
