@@ -99,7 +99,9 @@ function addedValues(
 /** Two bridges must not share a volume: the later one would use the sockets of the other, which removes them when it ends. */
 function spareVolume(pod: Pod, { volumeMounts = [] }: Container): string | undefined {
   const [first, second] = sparePaths.map((path) => volumeMounts.find(({ mountPath }) => mountPath === path)?.name);
-  const isWritable = pod.spec.volumes?.some(({ name, emptyDir }) => name === second && emptyDir !== undefined);
+  const isWritable =
+    volumeMounts.some(({ mountPath, readOnly }) => mountPath === sparePaths[1] && readOnly !== true) &&
+    pod.spec.volumes?.some(({ name, emptyDir }) => name === second && emptyDir !== undefined);
   // A bridge whose image could not be pulled may start together with the next one.
   const isTaken =
     hasSocketsIn(runningBridges(pod), first) ||

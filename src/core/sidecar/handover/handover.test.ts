@@ -144,6 +144,17 @@ test('a bridge does not share its sockets with a bridge that still runs or may s
   );
 });
 
+test('a bridge does not keep its sockets in a read-only volume', () => {
+  const own = proxyOf(old) ?? assert.fail();
+  const certificates = { name: 'certs', mountPath: '/var/run/secrets/workload-spiffe-credentials', readOnly: true };
+  const proxy = { ...own, volumeMounts: [...(own.volumeMounts ?? []), certificates] };
+  const spec = { containers: [proxy], volumes: [{ name: certificates.name, emptyDir: {} }] };
+  const first = bridgeFor({ ...old, spec }, next);
+  const status = { ephemeralContainerStatuses: [{ name: first.name, state: { running: {} } }] };
+  const second = bridgeFor({ ...old, spec: { ...spec, ephemeralContainers: [first] }, status }, next);
+  assert.equal(second.volumeMounts?.[0]?.name, 'istio-data');
+});
+
 test('a bridge that starts after its move has ended has no valid configuration', () => {
   const { annotations } = presentMetadata(old);
   assert.throws(() => readYaml(resolved(bridgeFor(old, next), annotations)['PROXY_CONFIG'] ?? ''), YamlError);
