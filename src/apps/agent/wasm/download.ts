@@ -20,7 +20,10 @@ export interface DownloadRequest {
   readonly mayFollow?: (url: URL) => boolean;
 }
 
-export type Response = Extract<FetchResult, { readonly kind: 'answer' }>;
+export type Response = Extract<FetchResult, { readonly kind: 'answer' }> & {
+  /** A redirect has led to another host or to plain HTTP, which gets no credentials. */
+  readonly isForeign?: boolean;
+};
 export type Downloaded = Response | Failed;
 
 export interface Failed {
@@ -51,18 +54,18 @@ function isTemporary(response: Downloaded): boolean {
 }
 
 async function fetchFollowing(downloads: Downloads, request: DownloadRequest): Promise<Downloaded> {
-  let { url, headers = {}, form } = request;
+  let [url, isForeign] = [request.url, false];
   for (let redirects = 0; redirects <= maxRedirects; redirects++) {
-    const response = await fetchOnce(downloads, { ...request, url, headers, form });
+    const response = await fetchOnce(downloads, isForeign ? { url, untilMs: request.untilMs } : { ...request, url });
     const location =
       response.kind === 'answer' && response.status >= 300 && response.status < 400 && response.headers['location'];
-    if (typeof location !== 'string') return response;
+    if (typeof location !== 'string') return response.kind === 'answer' ? { ...response, isForeign } : response;
     const next = URL.parse(location, url);
     if (next === null) return failed(`a redirect to an invalid URL: ${location}`);
     if (request.mayFollow?.(next) === false) return response;
     // Credentials are only for the first host, and stay encrypted.
     const { host, protocol } = new URL(url);
-    if (next.host !== host || (protocol === 'https:' && next.protocol !== protocol)) [headers, form] = [{}, undefined];
+    isForeign ||= next.host !== host || (protocol === 'https:' && next.protocol !== protocol);
     url = next.href;
   }
   return failed(`more than ${maxRedirects} redirects`);

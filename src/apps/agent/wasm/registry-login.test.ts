@@ -62,6 +62,19 @@ test('a redirect does not take an identity token to another host', async () => {
   assert.deepEqual([await pull({ identitytoken: 'R' }, { tokenServer }), bodies], ['failed', [undefined]]);
 });
 
+for (const redirected of ['/v2/', '/v2/a/manifests/latest'])
+  test(`after a redirect of ${redirected}, another host cannot name the token server`, async () => {
+    const hosts = new Set<string>();
+    const fetch = ({ host, path }: HttpRequest): FetchResult => {
+      hosts.add(host);
+      if (host !== 'r.test') return answer(401, '', { 'www-authenticate': bearer });
+      return path === redirected ? answer(307, '', { location: 'https://cdn.test/x' }) : answer(404);
+    };
+    const pullSecret = JSON.stringify({ auths: { 'r.test': password } });
+    await pullManifest({ ...limits, host: fakeHost({ fetch }) }, { image: 'r.test/a', pullSecret, untilMs: 60_000 });
+    assert.deepEqual([...hosts], ['r.test', 'cdn.test']);
+  });
+
 test('a body that ends at the time-out is not complete', async () => {
   let nowMs = 0;
   const fetch = ({ timeoutMs = 0 }: HttpRequest): FetchResult => {

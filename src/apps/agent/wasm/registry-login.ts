@@ -27,10 +27,10 @@ export function originOf(registry: string): string {
 export async function logIn(downloads: Downloads, login: Login, response: Downloaded): Promise<Authorized | undefined> {
   // Some registries hide their repositories from anonymous clients, and ask for credentials only at /v2/.
   const mayBeHidden = response.kind === 'answer' && [403, 404].includes(response.status);
-  // The target of a redirect must not choose who gets the credentials.
-  const ping = { url: `${originOf(login.registry)}/v2/`, untilMs: login.untilMs, mayFollow: () => false };
+  const ping = { url: `${originOf(login.registry)}/v2/`, untilMs: login.untilMs };
   const asking = mayBeHidden ? await download(downloads, ping) : response;
-  if (asking.kind === 'failed' || asking.status !== 401) return undefined;
+  // The target of a redirect must not choose who gets the credentials.
+  if (asking.kind === 'failed' || asking.status !== 401 || asking.isForeign === true) return undefined;
   const challenge = parseChallenge(String(asking.headers['www-authenticate'] ?? ''));
   if (challenge === undefined) return failed(`${login.registry} asks for an unknown kind of credentials`);
   // A scope at /v2/ is not that of the repository.
