@@ -40,7 +40,11 @@ const placeholders: readonly Placeholder[] = [
   { text: 'LOCK_NAME', value: 'include "fairway.rollouts" $ | trimSuffix ".yml" | trimSuffix ".yaml"' },
   { text: 'LOCK', value: '$.Values.lock', around: 'if $.Values.lock' },
   { text: 'CLUSTER', value: '$.Values.cluster', around: 'if $.Values.cluster' },
-  { text: 'GROUP', value: 'splitList "/" .apiVersion | first', around: 'range (fromYaml $.Values.fairway).kinds' },
+  {
+    text: 'GROUP',
+    value: 'toString .apiVersion | splitList "/" | first | toJson',
+    around: 'range (fromYaml $.Values.fairway).kinds',
+  },
   { text: 'CONTROL_PLANES', value: '$.Values.mover.istioNamespace | default "istio-system"' },
   { text: 'MOVER_RESOURCES', value: '$.Values.mover.resources' },
   { text: 'ACCOUNT_ANNOTATIONS', value: '.', around: 'with $.Values.mover.serviceAccountAnnotations' },
@@ -54,7 +58,7 @@ const placeholders: readonly Placeholder[] = [
   { text: 'MACHINES', value: '.', around: 'range $.Values.mover.machines' },
   ...['--dry-run', '--watch'].map((text) => ({ text, around: 'if $.Values.mover.dryRun' })),
   { text: 'RESOURCES', value: '$.Values.resources' },
-  { text: 'RESOURCE', value: 'include "fairway.resource" .kind' },
+  { text: 'RESOURCE', value: 'include "fairway.resource" .kind | toJson' },
   { text: 'PRIORITY', value: JSON.stringify(priorityClass), around: 'if $.Values.inject' },
   { text: 'REVISION', value: '.', around: everyRevision },
   ...podValues.map((name) => ({

@@ -278,6 +278,9 @@ const invalid: readonly (readonly [values: string, message: RegExp])[] = [
   [`${required} --set 'cluster=no,fairway=clusters: {no: {}}'`, /has no cluster no, only false/],
   [`${required} --set 'fairway=exclude: [legacy(-.*)?]'`, /Helm cannot read fairway\.yml/],
   [`${required} --set 'mover.enabled=true,mover.machines={ec2:a}'`, /tag mesh-cluster/],
+  [`${required} --set-literal 'fairway=kinds: [{apiVersion: /v1, kind: Secret}]'`, /not a valid entry of kinds/],
+  [`${required} --set-literal 'fairway=kinds: [{apiVersion: "a]}\\n---", kind: A}]'`, /not a valid entry of kinds/],
+  [`${required} --set-literal 'fairway=kinds: [{apiVersion: a, kind: Y}]'`, /not a valid entry of kinds/],
   [`${required} --set replicas=3`, /replicas/],
 ];
 test('without hooks for the uninstallation, the chart has each injector once', async () => {

@@ -10,7 +10,7 @@
 
 {{/* The plural resource name of a kind, as src/core/admission/install/resource.ts guesses it. */}}
 {{- define "fairway.resource" -}}
-{{- $kind := lower . -}}
+{{- $kind := toString . | lower -}}
 {{- if regexMatch "(s|x|ch|sh)$" $kind }}{{ $kind }}es
 {{- else if regexMatch "[^aeiou]y$" $kind }}{{ trimSuffix "y" $kind }}ies
 {{- else }}{{ $kind }}s

@@ -11,6 +11,12 @@
 {{- if not (regexMatch "^[-._a-zA-Z0-9]+$" (include "fairway.rollouts" .)) }}
 {{- fail (printf "%s cannot be a key of a ConfigMap: put it beside fairway.yml" (include "fairway.rollouts" .)) }}
 {{- end }}
+{{- /* As `kind` in src/core/rollout/fleet-file/schema.ts. */}}
+{{- range (fromYaml .Values.fairway).kinds }}
+{{- if not (and (regexMatch `^"[a-z\d][-a-z\d.]*(/[a-z][-a-z\d]*)?"$` (toJson .apiVersion)) (regexMatch `^"[A-Za-z][-A-Za-z\d]*"$` (toJson .kind))) }}
+{{- fail (printf "%s is not a valid entry of kinds in fairway.yml: if `fairway validate` accepts it, put its values in quotes" (toJson .)) }}
+{{- end }}
+{{- end }}
 {{- /* As `unnamedMover` in src/core/rollout/fleet/unnamed-cluster.ts. */}}
 {{- range $name, $own := (fromYaml .Values.fairway).clusters }}
 {{- if and (not $.Values.cluster) $own (or $own.rollouts $own.exclude (and $.Values.mover.enabled $own.proxiesPerMinute)) }}

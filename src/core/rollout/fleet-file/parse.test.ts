@@ -96,6 +96,8 @@ const rows: readonly (readonly [text: string, ...problems: (readonly [at: string
   ],
   ['remutateAfter: 2000001d\nmaxNodeLifetime: 999999999h\n', ['1:16', /at most 2000000d/], ['2:18', /at most/]],
   ['remutateAfter: 14\n', ['1:16', /"14" is not valid: expected a duration such as 336h, 1h30m or 14d;/]],
+  ['kinds: [{apiVersion: /v1, kind: Secret, template: /x}]\n', ['1:22', /expected GROUP/]],
+  ['kinds: [{apiVersion: "*", kind: "A\\n", template: /x}]\n', ['1:22', /expected GROUP/], ['1:33', /name of a kind/]],
   ['salt: 2026\n', ['1:7', /quote the text/]],
   ['exclude: ["(a"]\n', ['1:11', /missing closing/]],
   ['admission: {unlabelled: maybe}\n', ['1:25', /label/]],

@@ -42,9 +42,13 @@ const bucket = z.strictObject({
     .describe('Overrides the setting of the fleet. 0: every new pod gets the revision of rollouts.yml.'),
 });
 
+/** The servers get rights for these kinds. So an empty group, which has the Secrets, and a wildcard are not allowed. */
 const kind = z.strictObject({
-  apiVersion: name.describe('As in manifests, or only the group for all of its versions.'),
-  kind: name,
+  apiVersion: z
+    .string()
+    .regex(/^[a-z\d][-a-z\d.]*(?:\/[a-z][-a-z\d]*)?$/, 'expected GROUP or GROUP/VERSION, as in apps.kruise.io/v1alpha1')
+    .describe('As in manifests, or only the group for all of its versions.'),
+  kind: z.string().regex(/^[A-Za-z][-A-Za-z\d]*$/, 'expected the name of a kind, as in CloneSet'),
   template: z
     .string()
     .regex(/^(?:\/(?:[^/~]|~[01])*)+$/, 'expected a JSON pointer, as in /spec/template')
