@@ -30,8 +30,11 @@ for (const [what, annotations, created, expected] of [
     const { metadata, spec } = injectedPod(created ?? present);
     const items = [{ metadata: { ...metadata, ownerReferences }, spec }];
     const dryRun = created === undefined ? { status: 403, body: {} } : { status: 201, body: injectedPod(created) };
-    const body = { items, spec: { template: { metadata: { annotations } } } };
-    const send: Cluster['send'] = ({ method }) => Promise.resolve(method === 'POST' ? dryRun : { status: 200, body });
+    const body = { items, spec: { template: { metadata: { annotations, namespace: 'ignored' } } } };
+    const send: Cluster['send'] = (request) => {
+      assert.doesNotMatch(JSON.stringify(request), /ignored/);
+      return Promise.resolve(request.method === 'POST' ? dryRun : { status: 200, body });
+    };
     const hold = { namespace: 'shop', revision: held, untilMs: 1, because: '' };
     const problems = await readKeptProxies({ send } as Cluster, hold, false);
     assert.match(problems.map(({ message }) => message).join(), expected ?? /^$/);

@@ -2,6 +2,7 @@
 import { localConfigKey } from '../../core/rollout/mutate/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { asObject, isObject, type JsonObject, objectAt, objectsAt, parseObject, textsAt } from '../../core/std/json.ts';
+import { pick } from '../../core/std/pick.ts';
 import {
   injectionStatusKey,
   injectKey,
@@ -115,7 +116,9 @@ export async function dryRunTemplate(
   const { apiVersion, kind } = workload;
   const { name, uid } = objectAt(workload, 'metadata');
   const ownerReferences = [{ apiVersion, kind, name, uid, controller: true }];
-  const metadata = { ...objectAt(template, 'metadata'), generateName: 'fairway-doctor-', ownerReferences };
+  // Controllers ignore the other fields, such as a name or a namespace.
+  const copied = pick(objectAt(template, 'metadata'), ['labels', 'annotations', 'finalizers']);
+  const metadata = { ...copied, generateName: 'fairway-doctor-', ownerReferences };
   // The controller of a StatefulSet sets a volume for each claim.
   const claims = objectsAt(objectAt(workload, 'spec'), 'volumeClaimTemplates').map(
     (each) => objectAt(each, 'metadata')['name'],
