@@ -14,9 +14,11 @@ const defaultLimitBytes = 900 * 1024;
 
 /** One or more tables of at most `limitBytes` each, without the `crowdedNamespaces`. */
 export function shards(whole: PolicyTable, limitBytes: number = defaultLimitBytes): readonly PolicyTable[] {
-  const [slotOf, crowded] = [slots(''), new Set(crowdedNamespaces(whole))];
+  const crowded = new Set(crowdedNamespaces(whole));
   const [table = whole] = crowded.size === 0 ? [] : split(whole, 1, (namespace) => (crowded.has(namespace) ? -1 : 0));
   for (let count = Math.ceil(sizeOf(table) / limitBytes); ; count++) {
+    // With one salt, a tenant could choose names that share an object for every count.
+    const slotOf = slots(String(count));
     const parts = split(table, count, (namespace) => slotOf(namespace) % count);
     if (parts.every((part) => sizeOf(part) <= limitBytes) || count >= maxShards) return parts;
   }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { slots } from '../../rollout/spec/index.ts';
 import { shards } from './shards.ts';
 import type { PolicyTable } from './table.ts';
 import { missingWrites, type StoredTable, type Write } from './writes.ts';
@@ -36,6 +37,14 @@ test('a table above the limit is split, and each namespace is in one part', () =
   assert.ok(parts.length > 1 && parts.every((part) => JSON.stringify(part).length < 2 ** 20));
   assert.equal(parts.flatMap(({ revisions }) => Object.keys(revisions)).length, 60_000);
   assert.ok(parts.every(({ tags }) => tags['stable'] === ''));
+});
+
+test('large namespaces with the same slot do not multiply the tables', () => {
+  const slotOf = slots('');
+  const names: string[] = [];
+  for (let i = 0; names.length < 16; i++) if (slotOf(`preview-${i}`) === 0) names.push(`preview-${i}`);
+  const services = Object.fromEntries(names.map((name) => [`${name}/a-1`, 'a=b,'.repeat(15_000)]));
+  assert.equal(shards({ ...table({}), services }).length, 2);
 });
 
 test('all entries of a namespace are in the same part', () => {
