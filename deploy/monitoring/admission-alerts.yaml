@@ -23,6 +23,13 @@ groups:
         annotations:
           summary: The admission server's copy of a resource is behind the cluster.
           runbook: docs/runbooks/admission-cache-behind.md
+      - alert: FairwayAdmissionPolicyErrors
+        expr: sum without (instance, pod) (increase(fairway_admission_policy_errors_total[5m])) > 0
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: The controller cannot write the tables of the policy.
+          runbook: docs/runbooks/admission-policy-errors.md
       - alert: FairwayAdmissionCertificateExpiring
         expr: min without (instance, pod) (fairway_admission_certificate_not_after_timestamp_seconds > 0) - time() < 2 * 86400
         for: 10m

@@ -119,6 +119,19 @@ tests:
               runbook: docs/runbooks/admission-cache-behind.md
   - interval: 1m
     input_series:
+      - { series: 'fairway_admission_policy_errors_total{pod="a"}', values: 0+0x4 1+0x14 30+30x40 }
+    alert_rule_test:
+      - { alertname: FairwayAdmissionPolicyErrors, eval_time: 16m, exp_alerts: [] }
+      - { alertname: FairwayAdmissionPolicyErrors, eval_time: 29m, exp_alerts: [] }
+      - alertname: FairwayAdmissionPolicyErrors
+        eval_time: 31m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: The controller cannot write the tables of the policy.
+              runbook: docs/runbooks/admission-policy-errors.md
+  - interval: 1m
+    input_series:
       - { series: 'fairway_admission_certificate_not_after_timestamp_seconds{pod="a"}', values: 174000+0x60 }
       - { series: 'fairway_admission_certificate_not_after_timestamp_seconds{pod="policy-mode"}', values: 0+0x60 }
     alert_rule_test:

@@ -94,6 +94,11 @@ function policyTables(registers: Registry[]) {
       name: 'fairway_admission_policy_tables',
       help: 'Tables of the policy that are up to date; only on the leader.',
     }),
+    policyErrors: new Counter({
+      registers,
+      name: 'fairway_admission_policy_errors_total',
+      help: 'Failed attempts to write the tables of the policy.',
+    }),
     policyDelay: new Histogram({
       registers,
       name: 'fairway_admission_policy_delay_seconds',

@@ -28,7 +28,7 @@ export interface TableOptions {
   readonly version: () => string;
   readonly schedule: Schedule;
   readonly log: Log;
-  readonly metrics: Pick<Metrics, 'policyTables' | 'policyDelay'>;
+  readonly metrics: Pick<Metrics, 'policyTables' | 'policyDelay' | 'policyErrors'>;
 }
 
 /**
@@ -85,6 +85,7 @@ async function writeChanges(state: State, options: TableOptions): Promise<void> 
     state.writtenVersion = (await writeMissing(options, changedMs)) ? version : undefined;
   } catch (error) {
     Object.assign(state, { writtenVersion: undefined, changedMs });
+    options.metrics.policyErrors.inc();
     throw error;
   }
 }

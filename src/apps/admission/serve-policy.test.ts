@@ -166,6 +166,7 @@ test('only the leader writes, and it repeats failed writes', async () => {
     setFailing(false);
     await until('the table', () => hasRevisions({ shop: 'b-2' }));
     const scrape = async (): Promise<string> => (await fetch(`http://127.0.0.1:${running.metricsPort}/metrics`)).text();
+    assert.match(await scrape(), /^fairway_admission_policy_errors_total [1-9]/m);
     for (const count of [1, 0, 1]) {
       isLeader = count === 1;
       await until('the metric', async () => (await scrape()).includes(`\nfairway_admission_policy_tables ${count}\n`));
