@@ -1,6 +1,6 @@
 // Why the volumes of a pod do not allow a bridge with its own sockets.
 import { textAt } from '../../std/json.ts';
-import { sdsPath, sparePaths, usualConfigPath, writtenPaths } from './bridge.ts';
+import { folderOf, isWrittenPath, sdsPath, sparePaths, usualConfigPath, writtenPaths } from './bridge.ts';
 import type { Refusal } from './memory.ts';
 import { hasRunningBridge, type Pod, proxyName, proxyOf } from './pod.ts';
 import { isDrained } from './record.ts';
@@ -24,9 +24,8 @@ function sharedSocketRefusal(pod: Pod): Refusal | undefined {
   const shared = [...foreignVolumes(pod), ...others.flatMap(({ volumeMounts = [] }) => volumeMounts)].map(
     ({ name }) => name,
   );
-  const isWritten = (path: string): boolean => writtenPaths.map(folderOf).includes(folderOf(path));
   const mount = proxyOf(pod)?.volumeMounts?.find(
-    ({ name, mountPath }) => isWritten(mountPath) && shared.includes(name),
+    ({ name, mountPath }) => isWrittenPath(mountPath) && shared.includes(name),
   );
   if (mount === undefined) return undefined;
   return {
@@ -64,12 +63,6 @@ function configPathOf(pod: Pod): string {
     (config) => textAt(config, 'configPath') ?? textAt(config, 'config_path') ?? [],
   );
   return paths[0] ?? usualConfigPath;
-}
-
-/** An absolute path that ends with a slash. A proxy runs in `/`, and its /var/run is a link to /run. */
-function folderOf(path: string): string {
-  const names = path.split('/').filter((name) => name !== '' && name !== '.');
-  return ['', ...names, ''].join('/').replace(/^\/run\//, '/var/run/');
 }
 
 /** The volumes that are not an emptyDir. Other pods or the node may use them too. */
