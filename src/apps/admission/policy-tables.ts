@@ -125,7 +125,9 @@ const collection = `/apis/${tableResource.group}/${tableResource.version}/${tabl
 async function send(cluster: TableOptions['cluster'], write: Write): Promise<boolean> {
   const { status, body } = await cluster.send(requestOf(write));
   // Another replica or a user changed the table meanwhile; the watch delivers that change, and the next run handles it.
-  if (status < 300 || status === 404 || status === 409) return status !== 404 || write.kind === 'delete';
+  // A creation gets 404 only if the CustomResourceDefinition is missing.
+  if (status < 300 || status === 409 || (status === 404 && write.kind !== 'create'))
+    return status !== 404 || write.kind === 'delete';
   throw new Error(
     `${write.kind} ${write.name}: HTTP ${status} ${(body as { message?: string } | null)?.message ?? ''}`,
   );

@@ -66,11 +66,11 @@ test('invalid rules stop the controller, and no watch remains', async () => {
 /** Starts the controller with a cluster that stores tables and passes them to the watch. */
 async function start(isLeader: () => boolean = () => true, intervalMs = neverMs) {
   let files: RuleFiles = { 'rollouts.yml': 'production: {b-2: 100}\n' };
-  let isFailing = false;
+  let failure: number | undefined;
   const tables = new Map<string, { readonly spec: { readonly revisions: object } }>();
   const answer = ({ method, path, body }: { method: string; path: string; body?: unknown }): ClusterResponse => {
     if (!path.includes('revisiontables')) return { status: 404, body: {} };
-    if (isFailing) return { status: 500, body: { message: 'internal error' } };
+    if (failure !== undefined) return { status: failure, body: {} };
     const name =
       method === 'POST' ? (body as { metadata: { name: string } }).metadata.name : (path.split('/').at(-1) ?? '');
     if (method === 'DELETE') {
@@ -106,7 +106,7 @@ async function start(isLeader: () => boolean = () => true, intervalMs = neverMs)
     logged,
     hasRevisions,
     setFiles: (next: RuleFiles) => (files = next),
-    setFailing: (on: boolean) => (isFailing = on),
+    setFailing: (status?: number) => (failure = status),
   };
 }
 
@@ -152,26 +152,30 @@ test('tables are written when the caches are complete, and after each change of 
   }
 });
 
-test('only the leader writes, and it repeats failed writes', async () => {
-  let isLeader = false;
-  const { cluster, running, tables, logged, hasRevisions, setFailing } = await start(() => isLeader, 5);
-  try {
-    cluster.put('namespaces', namespace('shop'));
-    cluster.put('mutatingwebhookconfigurations', injector('b-2'));
-    setFailing(true);
-    cluster.sync();
-    isLeader = true;
-    await until('the warning', () => logged.includes('cannot write the tables of the policy'));
-    assert.equal(tables.size, 0);
-    setFailing(false);
-    await until('the table', () => hasRevisions({ shop: 'b-2' }));
-    const scrape = async (): Promise<string> => (await fetch(`http://127.0.0.1:${running.metricsPort}/metrics`)).text();
-    assert.match(await scrape(), /^fairway_admission_policy_errors_total [1-9]/m);
-    for (const count of [1, 0, 1]) {
-      isLeader = count === 1;
-      await until('the metric', async () => (await scrape()).includes(`\nfairway_admission_policy_tables ${count}\n`));
+for (const status of [500, 404])
+  test(`only the leader writes, and it repeats writes that fail with HTTP ${status}`, async () => {
+    let isLeader = false;
+    const { cluster, running, tables, logged, hasRevisions, setFailing } = await start(() => isLeader, 5);
+    try {
+      cluster.put('namespaces', namespace('shop'));
+      cluster.put('mutatingwebhookconfigurations', injector('b-2'));
+      setFailing(status);
+      cluster.sync();
+      isLeader = true;
+      await until('the warning', () => logged.includes('cannot write the tables of the policy'));
+      assert.equal(tables.size, 0);
+      setFailing();
+      await until('the table', () => hasRevisions({ shop: 'b-2' }));
+      const scrape = async (): Promise<string> =>
+        (await fetch(`http://127.0.0.1:${running.metricsPort}/metrics`)).text();
+      assert.match(await scrape(), /^fairway_admission_policy_errors_total [1-9]/m);
+      for (const count of [1, 0, 1]) {
+        isLeader = count === 1;
+        await until('the metric', async () =>
+          (await scrape()).includes(`\nfairway_admission_policy_tables ${count}\n`),
+        );
+      }
+    } finally {
+      await running.stop();
     }
-  } finally {
-    await running.stop();
-  }
-});
+  });
