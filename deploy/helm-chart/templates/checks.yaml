@@ -14,7 +14,7 @@
 {{- /* As `kind` in src/core/rollout/fleet-file/schema.ts. */}}
 {{- range (fromYaml .Values.fairway).kinds }}
 {{- if not (and (regexMatch `^"[a-z\d][-a-z\d.]*(/[a-z][-a-z\d]*)?"$` (toJson .apiVersion)) (regexMatch `^"[A-Za-z][-A-Za-z\d]*"$` (toJson .kind))) }}
-{{- fail (printf "%s is not a valid entry of kinds in fairway.yml: if `fairway validate` accepts it, put its values in quotes" (toJson .)) }}
+{{- fail (printf "%s is not a valid entry of kinds in fairway.yml: run `fairway validate`; if it accepts the file, put the values in quotes" (toJson .)) }}
 {{- end }}
 {{- end }}
 {{- /* As `unnamedMover` in src/core/rollout/fleet/unnamed-cluster.ts. */}}

@@ -21,7 +21,7 @@ export interface DownloadRequest {
 }
 
 export type Response = Extract<FetchResult, { readonly kind: 'answer' }> & {
-  /** A redirect has led to another host or to plain HTTP, which gets no credentials. */
+  /** True after a redirect to another host or to plain HTTP. Such requests have no credentials. */
   readonly isForeign?: boolean;
 };
 export type Downloaded = Response | Failed;

@@ -43,7 +43,7 @@ const bucket = z.strictObject({
     .describe('Overrides the setting of the fleet. 0: every new pod gets the revision of rollouts.yml.'),
 });
 
-/** The servers get rights for these kinds. So an empty group, which has the Secrets, and a wildcard are not allowed. */
+/** The servers get rights for these kinds. So wildcards and the core group, which contains Secrets, are not allowed. */
 const kind = z.strictObject({
   apiVersion: z
     .string()

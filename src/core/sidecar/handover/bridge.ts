@@ -18,17 +18,6 @@ export const writtenPaths = [usualConfigPath, sdsPath, credentialPath];
 /** A bridge writes its files to the volume of one of these mounts, because the pod's own proxy has no sockets there. */
 export const sparePaths = ['/var/lib/istio/data', '/var/run/secrets/workload-spiffe-credentials'];
 
-/** An absolute path that ends with a slash. A proxy runs in `/`, and its /var/run is a link to /run. */
-export function folderOf(path: string): string {
-  const names = path.split('/').filter((name) => name !== '' && name !== '.');
-  return ['', ...names, ''].join('/').replace(/^\/run\//, '/var/run/');
-}
-
-/** Whether it is one of `writtenPaths`, in any spelling. */
-export function isWrittenPath(path: string): boolean {
-  return writtenPaths.map(folderOf).includes(folderOf(path));
-}
-
 /** The fields of PROXY_CONFIG that a bridge sets, as regular expressions for JavaScript and CEL. */
 export const configFields = {
   discoveryAddress: '"discoveryAddress": *"[^"]*"',
@@ -108,19 +97,16 @@ function addedValues(
 }
 
 /** Two bridges must not share a volume: the later one would use the sockets of the other, which removes them when it ends. */
-function spareVolume(pod: Pod, own: Container): string | undefined {
-  const { volumeMounts = [] } = own;
+function spareVolume(pod: Pod, { volumeMounts = [] }: Container): string | undefined {
   const [first, second] = sparePaths.map((path) => volumeMounts.find(({ mountPath }) => mountPath === path)?.name);
   const isWritable =
     volumeMounts.some(({ mountPath, readOnly }) => mountPath === sparePaths[1] && readOnly !== true) &&
     pod.spec.volumes?.some(({ name, emptyDir }) => name === second && emptyDir !== undefined);
-  // The pod's own agent would take certificates in the second volume for its own, and then fail to start.
-  const writesCertificates = isWrittenPath(variableOf(own, 'OUTPUT_CERTS') ?? '');
   // A bridge whose image could not be pulled may start together with the next one.
   const isTaken =
     hasSocketsIn(runningBridges(pod), first) ||
     (hasSocketsIn(bridgesOf(pod), first) && !hasSocketsIn(runningBridges(pod), second));
-  return isTaken && isWritable === true && !writesCertificates ? second : first;
+  return isTaken && isWritable === true ? second : first;
 }
 
 /** Whether the next bridge would use the sockets of one that runs, because no spare volume is free. */

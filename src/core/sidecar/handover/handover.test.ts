@@ -144,25 +144,16 @@ test('a bridge does not share its sockets with a bridge that still runs or may s
   );
 });
 
-for (const [what, readOnly, output, expected] of [
-  ['is read-only', true, '', 'istio-data'],
-  ['would get its certificates', false, './etc/istio/proxy/', 'istio-data'],
-  ['would not get its certificates', false, '/etc/output', 'certs'],
-] as const)
-  test(`a second bridge uses ${expected} if the volume certs ${what}`, () => {
-    const own = proxyOf(old) ?? assert.fail();
-    const certificates = { name: 'certs', mountPath: '/var/run/secrets/workload-spiffe-credentials', readOnly };
-    const proxy = {
-      ...own,
-      env: [{ name: 'OUTPUT_CERTS', value: output }],
-      volumeMounts: [...(own.volumeMounts ?? []), certificates],
-    };
-    const spec = { containers: [proxy], volumes: [{ name: certificates.name, emptyDir: {} }] };
-    const first = bridgeFor({ ...old, spec }, next);
-    const status = { ephemeralContainerStatuses: [{ name: first.name, state: { running: {} } }] };
-    const second = bridgeFor({ ...old, spec: { ...spec, ephemeralContainers: [first] }, status }, next);
-    assert.equal(second.volumeMounts?.[0]?.name, expected);
-  });
+test('a bridge does not keep its sockets in a read-only volume', () => {
+  const own = proxyOf(old) ?? assert.fail();
+  const certificates = { name: 'certs', mountPath: '/var/run/secrets/workload-spiffe-credentials', readOnly: true };
+  const proxy = { ...own, volumeMounts: [...(own.volumeMounts ?? []), certificates] };
+  const spec = { containers: [proxy], volumes: [{ name: certificates.name, emptyDir: {} }] };
+  const first = bridgeFor({ ...old, spec }, next);
+  const status = { ephemeralContainerStatuses: [{ name: first.name, state: { running: {} } }] };
+  const second = bridgeFor({ ...old, spec: { ...spec, ephemeralContainers: [first] }, status }, next);
+  assert.equal(second.volumeMounts?.[0]?.name, 'istio-data');
+});
 
 test('a bridge that starts after its move has ended has no valid configuration', () => {
   const { annotations } = presentMetadata(old);

@@ -50,3 +50,14 @@ test('a pod with one volume for its sockets and its data does not move', () => {
   const proxy = { name: 'istio-proxy', volumeMounts: usual.map((mountPath) => ({ name: 'a', mountPath })) };
   assert.match(socketRefusal({ metadata: { name: 'web' }, spec: { containers: [proxy] } })?.because ?? '', /separate/);
 });
+
+for (const [value, isRefused] of [
+  ['./etc/istio/proxy/', true],
+  ['/etc/istio/proxy/certs', false],
+  ['/etc/istio-output-certs', false],
+] as const)
+  test(`a pod with OUTPUT_CERTS=${value} ${isRefused ? 'does not move' : 'moves'}`, () => {
+    const volumeMounts = usual.map((mountPath) => ({ name: mountPath, mountPath }));
+    const proxy = { name: 'istio-proxy', env: [{ name: 'OUTPUT_CERTS', value }], volumeMounts };
+    assert.equal(socketRefusal({ metadata: { name: 'web' }, spec: { containers: [proxy] } }) !== undefined, isRefused);
+  });

@@ -1,17 +1,17 @@
 // Why the volumes of a pod do not allow a bridge with its own sockets.
 import { textAt } from '../../std/json.ts';
-import { folderOf, isWrittenPath, sdsPath, sparePaths, usualConfigPath, writtenPaths } from './bridge.ts';
+import { sdsPath, sparePaths, usualConfigPath, writtenPaths } from './bridge.ts';
 import type { Refusal } from './memory.ts';
 import { hasRunningBridge, type Pod, proxyName, proxyOf } from './pod.ts';
 import { isDrained } from './record.ts';
-import { annotatedConfigOf, configOf } from './variables.ts';
+import { annotatedConfigOf, configOf, variableOf } from './variables.ts';
 
 const hint = 'restart the pod instead';
 
 /** A move that has begun is finished, because that ends its bridge. */
 export function socketRefusal(pod: Pod): Refusal | undefined {
   if (isDrained(pod) || hasRunningBridge(pod)) return undefined;
-  return sharedSocketRefusal(pod) ?? spareVolumeRefusal(pod) ?? commonFolderRefusal(pod);
+  return sharedSocketRefusal(pod) ?? spareVolumeRefusal(pod) ?? commonFolderRefusal(pod) ?? outputRefusal(pod);
 }
 
 /**
@@ -25,7 +25,7 @@ function sharedSocketRefusal(pod: Pod): Refusal | undefined {
     ({ name }) => name,
   );
   const mount = proxyOf(pod)?.volumeMounts?.find(
-    ({ name, mountPath }) => isWrittenPath(mountPath) && shared.includes(name),
+    ({ name, mountPath }) => isWritten(mountPath) && shared.includes(name),
   );
   if (mount === undefined) return undefined;
   return {
@@ -57,12 +57,32 @@ function commonFolderRefusal(pod: Pod): Refusal | undefined {
   return { because: `a second proxy would replace the sockets of its proxy in ${common}`, hint };
 }
 
+/** A second bridge would write these certificates to the second spare volume. The pod's own agent would load them from there, and then fail to start. */
+function outputRefusal(pod: Pod): Refusal | undefined {
+  const path = variableOf(proxyOf(pod), 'OUTPUT_CERTS') ?? '';
+  if (!isWritten(path)) return undefined;
+  return {
+    because: `its proxy writes certificates to ${path}, which a second proxy needs for its sockets`,
+    hint: `${hint}, or give OUTPUT_CERTS its own volume`,
+  };
+}
+
+function isWritten(path: string): boolean {
+  return writtenPaths.map(folderOf).includes(folderOf(path));
+}
+
 /** The folder of the agent's XDS socket. */
 function configPathOf(pod: Pod): string {
   const paths = [annotatedConfigOf(pod), configOf(proxyOf(pod))].flatMap(
     (config) => textAt(config, 'configPath') ?? textAt(config, 'config_path') ?? [],
   );
   return paths[0] ?? usualConfigPath;
+}
+
+/** An absolute path that ends with a slash. A proxy runs in `/`, and its /var/run is a link to /run. */
+function folderOf(path: string): string {
+  const names = path.split('/').filter((name) => name !== '' && name !== '.');
+  return ['', ...names, ''].join('/').replace(/^\/run\//, '/var/run/');
 }
 
 /** The volumes that are not an emptyDir. Other pods or the node may use them too. */
