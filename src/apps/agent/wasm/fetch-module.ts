@@ -15,14 +15,14 @@ type FetchedModule =
 type IsStored = (sha256: string) => boolean;
 
 export function fetchModule(given: Downloads, module: RemoteModule, isStored: IsStored): Promise<FetchedModule> {
-  const { url, timeoutMs, pullSecret } = module;
+  const { url, timeoutMs, pullSecret, sha256 } = module;
   const downloads = forModule(given, url);
   const untilMs = downloads.host.clock.nowMs() + timeoutMs;
   if (pullSecret === '') return Promise.resolve(failed(`the pull secret for ${url} is missing`));
   if (!url.startsWith('oci://')) return fetchFile(downloads, url, untilMs);
   // As in Istio's agent, a request to a registry may take the whole time.
   const patient = { ...downloads, requestTimeoutMs: timeoutMs };
-  return fetchImage(patient, { image: url.slice('oci://'.length), pullSecret, untilMs }, isStored);
+  return fetchImage(patient, { image: url.slice('oci://'.length), pullSecret, untilMs, sha256 }, isStored);
 }
 
 /** As in Istio's agent, an insecure host also covers its token service and the targets of its redirects. */

@@ -14,6 +14,8 @@ export interface ImageRequest {
   readonly image: string;
   readonly pullSecret: string | undefined;
   readonly untilMs: number;
+  /** The checksum that the plugin names. */
+  readonly sha256?: string;
 }
 
 export type Manifest =
@@ -31,7 +33,9 @@ export async function pullManifest(downloads: Downloads, request: ImageRequest):
   if (manifest.kind === 'failed') return manifest;
   const layer = findWasmLayer(manifest.text);
   if (typeof layer === 'string') return failed(layer);
-  const sha256 = reference.identifier.split(':')[1] ?? manifest.sha256;
+  // If the reference has the digest of an index, the plugin may name that one or the digest of the image in it.
+  const pinned = request.sha256 === manifest.sha256 ? undefined : reference.identifier.split(':')[1];
+  const sha256 = pinned ?? manifest.sha256;
   return { kind: 'manifest', sha256, pullLayer: () => pullLayer(get, layer.digest) };
 }
 

@@ -207,6 +207,22 @@ test(
   },
 );
 
+test('an image with the digest of an index can have that checksum, or the one of its manifest', async () => {
+  const platform = { os: 'linux', architecture: 'amd64' };
+  const index = JSON.stringify({ manifests: [{ digest: `sha256:${manifestSha}`, platform }] });
+  const indexSha = sha256Hex(encodeUtf8(index));
+  for (const [sha256, expected] of [
+    [indexSha, 'file'],
+    [manifestSha, 'file'],
+    ['0'.repeat(64), 'failed'],
+  ] as const) {
+    const it = scene(({ path }) =>
+      path.includes('/blobs/') ? served(module) : answer(200, path.endsWith(indexSha) ? index : manifest),
+    );
+    assert.equal((await getModule(it, remoteModule(`oci://m.test/a@sha256:${indexSha}`, { sha256 }))).kind, expected);
+  }
+});
+
 test('a host that is listed as insecure without a port is verified on other ports', timeLimit, async () => {
   const it = scene(() => answer(404));
   await getModule(it, remoteModule('https://self-signed.test:8443/a.wasm'));

@@ -79,7 +79,10 @@ export function parseChallenge(header: string): Challenge | undefined {
   const [, word = '', rest = ''] = /(?:^|,)\s*(basic|bearer)\b(.*)/i.exec(header) ?? [];
   const scheme = word.toLowerCase();
   if (scheme !== 'basic' && scheme !== 'bearer') return undefined;
-  const part = (name: string): string => new RegExp(`\\b${name}="([^"]*)"`, 'i').exec(rest)?.[1] ?? '';
+  const part = (name: string): string => {
+    const [, quoted, plain] = new RegExp(`[\\s,]${name}=(?:"([^"]*)"|([^\\s,]*))`, 'i').exec(rest) ?? [];
+    return quoted ?? plain ?? '';
+  };
   return { scheme, realm: part('realm'), service: part('service'), scope: part('scope') };
 }
 

@@ -165,6 +165,7 @@ test('challenges are parsed, and unsafe realms are rejected', () => {
     scope: 'repository:a:pull',
   });
   assert.equal(parseChallenge('Basic realm="r"')?.scheme, 'basic');
+  assert.equal(parseChallenge('Bearer realm="https://a.test?service=x",service=r')?.service, 'r');
   assert.equal(parseChallenge('Negotiate'), undefined);
   for (const realm of [
     'https://auth.test/token',
