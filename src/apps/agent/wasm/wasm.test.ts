@@ -211,7 +211,7 @@ test('an image with the digest of an index can have that checksum, or the one of
   const platform = { os: 'linux', architecture: 'amd64' };
   const index = JSON.stringify({ manifests: [{ digest: `sha256:${manifestSha}`, platform }] });
   const indexSha = sha256Hex(encodeUtf8(index));
-  for (const [sha256, expected] of [
+  for (const [checksum, expected] of [
     [indexSha, 'file'],
     [manifestSha, 'file'],
     ['0'.repeat(64), 'failed'],
@@ -219,7 +219,10 @@ test('an image with the digest of an index can have that checksum, or the one of
     const it = scene(({ path }) =>
       path.includes('/blobs/') ? served(module) : answer(200, path.endsWith(indexSha) ? index : manifest),
     );
-    assert.equal((await getModule(it, remoteModule(`oci://m.test/a@sha256:${indexSha}`, { sha256 }))).kind, expected);
+    assert.equal(
+      (await getModule(it, remoteModule(`oci://m.test/a@sha256:${indexSha}`, { sha256: checksum }))).kind,
+      expected,
+    );
   }
 });
 
