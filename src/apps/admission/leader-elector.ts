@@ -4,8 +4,8 @@ import { type Candidate, isLeader, type Lease, nextLease } from '../../core/admi
 import type { Cluster } from '../../ports/cluster.ts';
 
 export interface LeaderElector {
-  /** Acquires or renews the Lease if possible; resolves to whether this replica is the leader. Never rejects. */
-  readonly renew: () => Promise<boolean>;
+  /** Acquires or renews the Lease if possible; resolves to whether this replica is the leader. Never rejects, but calls `onFailure`. */
+  readonly renew: (onFailure?: () => void) => Promise<boolean>;
   /** Whether this replica is the leader now, by the last renewal. */
   readonly isLeader: () => boolean;
   /** Gives the Lease up, so that another replica need not wait until it expires. */
@@ -37,7 +37,7 @@ export function createLeaderElector(options: Options): LeaderElector {
   let observed: { readonly text: string; readonly sinceMs: number } = { text: '', sinceMs: nowMs() };
   let renewedMs: number | undefined;
   return {
-    renew: async () => {
+    renew: async (onFailure) => {
       const startedMs = nowMs();
       try {
         const lease = await readLease(options);
@@ -48,6 +48,7 @@ export function createLeaderElector(options: Options): LeaderElector {
         else if (lease !== undefined && lease.holder !== candidate.name) renewedMs = undefined;
       } catch {
         // A failed request does not end the leadership; the renewal deadline does.
+        onFailure?.();
       }
       return isLeader(renewedMs, candidate, nowMs());
     },

@@ -97,7 +97,7 @@ function policyTables(registers: Registry[]) {
     policyErrors: new Counter({
       registers,
       name: 'fairway_admission_policy_errors_total',
-      help: 'Failed attempts to write the tables of the policy.',
+      help: 'Failed attempts to write the tables of the policy, or to use the Lease.',
     }),
     policyDelay: new Histogram({
       registers,

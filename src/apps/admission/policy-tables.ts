@@ -52,7 +52,7 @@ export function startTables(options: TableOptions): Tables {
     schedule,
     (error) => log.warn({ error: String(error) }, 'cannot write the tables of the policy'),
   );
-  const election = startElection(elector, schedule.intervalMs, writing.trigger);
+  const election = startElection(options, writing.trigger);
   return {
     trigger: () => {
       state.changedMs ??= performance.now();
@@ -90,10 +90,11 @@ async function writeChanges(state: State, options: TableOptions): Promise<void> 
   }
 }
 
-function startElection(elector: LeaderElector, intervalMs: number, onElected: () => void): Loop {
+/** Without the Lease no replica writes, so its errors count too. */
+function startElection({ elector, schedule: { intervalMs }, metrics }: TableOptions, onElected: () => void): Loop {
   const renew = async (): Promise<void> => {
     const wasLeader = elector.isLeader();
-    if ((await elector.renew()) && !wasLeader) onElected();
+    if ((await elector.renew(() => metrics.policyErrors.inc())) && !wasLeader) onElected();
   };
   return startLoop(renew, { intervalMs }, () => {});
 }

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { defaultTiming } from '../../core/admission/lease/index.ts';
 import type { RuleFiles } from '../../core/admission/review/index.ts';
 import { SpecError } from '../../core/std/errors.ts';
 import type { ClusterResponse } from '../../ports/cluster.ts';
-import type { LeaderElector } from './leader-elector.ts';
+import { createLeaderElector, type LeaderElector } from './leader-elector.ts';
 import { servePolicy } from './serve-policy.ts';
 import { fakeCluster } from './testing/fake-cluster.ts';
 
@@ -61,6 +62,31 @@ test('invalid rules stop the controller, and no watch remains', async () => {
   const settings = { metrics: { host: '127.0.0.1', port: 0 }, pollMs: 5, schedule: { intervalMs: 5 } };
   await assert.rejects(servePolicy(settings, ports), SpecError);
   assert.deepEqual(cluster.followed, []);
+});
+
+test('a Lease that cannot be used counts as an error of the policy', async (t) => {
+  const cluster = fakeCluster(() => ({ status: 403, body: {} }));
+  const candidate = { name: 'a', timing: defaultTiming };
+  const elector = createLeaderElector({
+    cluster,
+    namespace: 'b',
+    lease: 'c',
+    candidate,
+    nowMs: () => 0,
+    wallMs: () => 0,
+  });
+  const ruleFiles = () => Promise.resolve({ 'rollouts.yml': 'production: {b-2: 100}\n' });
+  const settings = { metrics: { host: '127.0.0.1', port: 0 }, pollMs: 5, schedule: { intervalMs: 5 } };
+  const { metricsPort, stop } = await servePolicy(settings, {
+    cluster,
+    elector,
+    ruleFiles,
+    nowMs: () => 0,
+    log: silent,
+  });
+  t.after(stop);
+  const scrape = async (): Promise<string> => (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
+  await until('the error', async () => /^fairway_admission_policy_errors_total [1-9]/m.test(await scrape()));
 });
 
 /** Starts the controller with a cluster that stores tables and passes them to the watch. */
