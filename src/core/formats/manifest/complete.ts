@@ -24,6 +24,8 @@ interface Frame {
   readonly node: number;
   readonly flow: boolean;
   readonly map: boolean;
+  /** False also for a mapping of one pair in a flow sequence: `[a: b]`. */
+  readonly hasBrackets: boolean;
   children: number;
 }
 
@@ -102,8 +104,10 @@ function openNode(walk: Walk, event: NodeEvent): void {
   if (parent !== undefined) parent.children++;
   if (event.type === EVENT_ID.MAPPING || event.type === EVENT_ID.SEQUENCE) {
     const flow = event.style === COLLECTION_STYLE.FLOW;
-    frames.push({ node, flow, map: event.type === EVENT_ID.MAPPING, children: 0 });
-    walk.cursor = flow ? event.start + shift + 1 : afterProperties(walk, event);
+    const map = event.type === EVENT_ID.MAPPING;
+    const hasBrackets = flow && (!map || tape.source.text.charAt(event.start + shift) === '{');
+    frames.push({ node, flow, map, hasBrackets, children: 0 });
+    walk.cursor = hasBrackets ? event.start + shift + 1 : afterProperties(walk, event);
   } else walk.cursor = endOf(tape, node);
 }
 
@@ -159,7 +163,7 @@ function closeFrame(walk: Walk): void {
   const frame = walk.frames.pop();
   if (frame === undefined) return;
   const { tape } = walk;
-  if (frame.flow) {
+  if (frame.hasBrackets) {
     const close = skipToContent(tape.source.text, walk.cursor, frame.map ? '}' : ']');
     walk.cursor = close + 1;
   }

@@ -43,7 +43,9 @@ export function scalarValue(tape: Tape, node: number): Value {
   if (tagText.startsWith('!!str')) return scalarText(tape, node);
   if (tagText.startsWith('!!binary')) return decodeUtf8(fromBase64(scalarText(tape, node)));
   if (kind === kinds.empty) return null;
-  return kind === kinds.plain ? resolvePlain(scalarText(tape, node)) : scalarText(tape, node);
+  return kind === kinds.plain || /^!!(?:int|float|bool|null)\s/.test(tagText)
+    ? resolvePlain(scalarText(tape, node))
+    : scalarText(tape, node);
 }
 
 /** Whether a scalar is null: empty, `~` or `null`, unquoted and without a tag. */
