@@ -197,6 +197,13 @@ test('plan: a namespace that is now excluded keeps its revision, which is a warn
   assert.match(`${problems[0]?.message}`, /now excludes shop: their workloads keep the label/);
 });
 
+test('plan without an inventory: another default bucket can move namespaces', () => {
+  const text = 'production: {1-26-0: 100}\nstaging: {1-27-0: 100}\n';
+  const [from, to] = [side(text), side(text, undefined, 'defaultBucket: staging\n')];
+  const { somethingMoves, nativeSidecars } = plan({ from, to, inventory: { namespaces: [], workloads: [] }, nowMs: 0 });
+  assert.deepEqual([somethingMoves, nativeSidecars], [true, true]);
+});
+
 const optedIn = 'admission: {unlabelled: {shop: label}}\n';
 for (const [what, fleet, own, isLost] of [
   ['another pattern', 'admission: {unlabelled: {shop-.*: label}}\n', {}, true],

@@ -10,9 +10,14 @@ export function regroupsNamespaces(from: Side | undefined, to: Side, buckets: re
   return (
     buckets.some(({ change }) => change !== 'changed') ||
     from.fleet.salt !== to.fleet.salt ||
+    hasOtherDefault(from, to) ||
     excludedBy(from).symmetricDifference(excludedBy(to)).size > 0 ||
     exactBuckets(from) !== exactBuckets(to)
   );
+}
+
+function hasOtherDefault(from: Side, to: Side): boolean {
+  return from.rollouts.defaultBucket.name !== to.rollouts.defaultBucket.name;
 }
 
 /** Their names, with the namespaces that the lock has for them. */
@@ -42,7 +47,8 @@ export function likelyMoves(from: Side & Resolver, to: Side & Resolver): readonl
     return same?.mode !== bucket.mode || isShuffled ? between(same ?? counterpart(bucket, from, old), bucket) : [];
   });
   const removed = bucketsOf(from).filter(({ name }) => !present.has(name));
-  return [...arriving, ...removed.flatMap((bucket) => between(bucket, counterpart(bucket, to, present)))];
+  const unmatched = hasOtherDefault(from, to) ? between(from.rollouts.defaultBucket, to.rollouts.defaultBucket) : [];
+  return [...arriving, ...unmatched, ...removed.flatMap((bucket) => between(bucket, counterpart(bucket, to, present)))];
 }
 
 /** A name that the pattern probably matches: its first alternative, without operators. */
