@@ -88,6 +88,12 @@ export function resolverOf({ rollouts, lock, fleet }: ClusterState): (namespace:
   return createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) }).resolve;
 }
 
+/** The namespaces with running proxies, in pods or on virtual machines. */
+export function namespacesWithProxies({ inventory: { workloads, machines = [] } }: ClusterState): ReadonlySet<string> {
+  const withProxies = [...workloads.filter(({ running }) => running !== undefined), ...machines];
+  return new Set(withProxies.map(({ namespace }) => namespace));
+}
+
 /** The holds that Krispr and the mover follow, by namespace. */
 export function effectiveHolds(cluster: ClusterState): ReadonlyMap<string, Hold> {
   const { holds, inventory, fleet } = cluster;

@@ -21,7 +21,7 @@ export interface MeshStatusInput {
 /** It must replace the whole status, because a merge patch would keep old revisions and dates. `mover` is never cut. */
 export function meshStatus(input: MeshStatusInput): MeshStatus {
   const summary = summarize(input.progress);
-  const ofProgress = [complete(input.progress, summary), onTime(input.progress)].map((each) => condition(each, input));
+  const ofProgress = [complete(input, summary), onTime(input.progress)].map((each) => condition(each, input));
   return { ...cutToFit(input.progress), summary, ...moverStatus(input, ofProgress) };
 }
 
@@ -58,10 +58,11 @@ function sum<K extends string>(items: readonly Readonly<Record<K, number>>[], ke
 
 type Finding = Pick<Conditions[number], 'type' | 'status' | 'reason' | 'message'>;
 
-function complete({ state }: Progress, { moved }: MeshStatus['summary']): Finding {
+function complete({ progress: { state }, mover }: MeshStatusInput, { moved }: MeshStatus['summary']): Finding {
   const common = { type: 'Complete', message: `${moved} proxies have their revision` };
   if (state === 'finished') return { ...common, status: 'True', reason: 'AllMoved' };
-  if (state === 'unknown') return { ...common, status: 'False', reason: 'MachinesUnknown' };
+  if (state === 'unknown')
+    return { ...common, status: 'False', reason: mover.machineError === undefined ? 'PatternTie' : 'MachinesUnknown' };
   return { ...common, status: 'False', reason: 'WorkloadsRemain' };
 }
 

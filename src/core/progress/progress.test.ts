@@ -558,7 +558,9 @@ test('a pod that has failed during its move gets a warning, because it is no lon
 test('a namespace with proxies is reported if two patterns tie for it, because it is not counted', () => {
   const rollouts = parseRollouts('production: {a: 100}\n"sh.*": {a: 100}\n".*op": {a: 100}', { fleet: defaultFleet });
   assert.ok(rollouts.kind === 'valid');
-  assert.equal(planWarnings({ ...clusterOf({}), rollouts: rollouts.value })[0]?.code, 'pattern-tie');
+  const cluster = { ...clusterOf({}), rollouts: rollouts.value };
+  assert.equal(planWarnings(cluster)[0]?.code, 'pattern-tie');
+  assert.equal(progressOf({ clusters: [cluster], unreachable: [], editedMs: 0, nowMs: 0 }).state, 'unknown');
 });
 
 test('the last machines of a large group go back as fast as the first ones', () => {

@@ -4,7 +4,7 @@ import { compareRevisions } from '../rollout/spec/index.ts';
 import { withoutUndefined } from '../std/json.ts';
 import { compareCodePoints } from '../std/order.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
-import { type ClusterState, moverCondition } from './cluster-state.ts';
+import { type ClusterState, moverCondition, namespacesWithProxies, resolverOf } from './cluster-state.ts';
 import { expectedMoves, promisedByMs, waveFinder } from './dates.ts';
 import { withReportedMachines } from './reported-machines.ts';
 import type { Progress, Remaining, Share } from './schema.ts';
@@ -46,7 +46,15 @@ export function progressOf(input: ProgressInput): Progress {
 }
 
 function endState({ clusters, nowMs }: ProgressInput): Progress['state'] {
-  return clusters.some((each) => hasUnreadMachines(each, nowMs)) ? 'unknown' : 'finished';
+  return clusters.some((each) => hasUnreadMachines(each, nowMs) || hasTie(each)) ? 'unknown' : 'finished';
+}
+
+/** If two patterns tie for a namespace, it has no revision, and its proxies are not counted. */
+function hasTie(cluster: ClusterState): boolean {
+  const resolve = resolverOf(cluster);
+  return namespacesWithProxies(cluster)
+    .values()
+    .some((namespace) => resolve(namespace).kind === 'tie');
 }
 
 /**

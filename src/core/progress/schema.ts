@@ -60,7 +60,7 @@ export const progressSchema = z
     state: z
       .enum(['finished', 'on-time', 'late', 'unknown'])
       .describe(
-        'late: the promised date has passed or is before the expected one, or workloads do not move by themselves. unknown: nothing is late, but a cluster did not answer, or nothing seems to remain while a mover cannot read its virtual machines.',
+        'late: the promised date has passed or is before the expected one, or workloads do not move by themselves. unknown: nothing is late, but a cluster did not answer, or nothing seems to remain while a mover cannot read its virtual machines, or two patterns tie for a namespace with proxies.',
       ),
     doneBy: name
       .optional()
