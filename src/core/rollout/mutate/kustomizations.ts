@@ -28,6 +28,8 @@ export interface Kustomization {
   /** The paths of the files and folders that it renders. */
   readonly resources: readonly string[];
   readonly patches: readonly TargetedPatch[];
+  /** The paths of the patches without a target. Each names its object itself. */
+  readonly merges: readonly string[];
 }
 
 /** An item of `patches`, or a PatchTransformer, with a file and a target. */
@@ -75,7 +77,15 @@ function kustomizationOf(file: ManifestFile): readonly (Kustomization & { readon
     isComponent: object.value['kind'] === 'Component',
     resources: ['resources', 'bases', 'components'].flatMap((key) => pathsAt(object.value, key, folder)),
     patches: targeted(objectsAt(object.value, 'patches'), folder),
+    merges: mergesOf(object.value, folder),
   }));
+}
+
+function mergesOf(value: JsonObject, folder: string): readonly string[] {
+  const paths = objectsAt(value, 'patches').flatMap(({ path, target }) =>
+    typeof path === 'string' && !isObject(target) ? below(folder, path) : [],
+  );
+  return [...paths, ...pathsAt(value, 'patchesStrategicMerge', folder)];
 }
 
 /** Each `offset` is that of the value at `path`, or else that of the object. */

@@ -39,6 +39,22 @@ const rows: readonly (readonly [
     undefined,
     ['Kustomization'],
   ],
+  [
+    'of a patch for a remote base',
+    { 'kustomization.yaml': 'namespace: pay\npatches: [{path: d.yaml}]', 'd.yaml': shop },
+    undefined,
+    ['kustomization.yaml'],
+  ],
+  [
+    'of a patch in a kustomization below',
+    {
+      'kustomization.yaml': 'namespace: pay\nresources: [a]',
+      'a/Kustomization': 'patchesStrategicMerge: [d.yaml]',
+      'a/d.yaml': shop,
+    },
+    undefined,
+    ['kustomization.yaml'],
+  ],
   ['of other files', { 'kustomization.yaml': 'namespace: pay\nresources: [e.yaml]', 'd.yaml': shop }, undefined, []],
   ['without a namespace', { 'kustomization.yaml': 'resources: [d.yaml]', 'd.yaml': shop }, undefined, []],
   [

@@ -25,7 +25,8 @@ export function renderedNamespaces(
   const warningsOf = (each: Kustomization, more = {}) => {
     const { namespace } = each;
     if (namespace === undefined) return [];
-    const rendered = [...pathsOf(each, kustomizations)].flatMap((path) => byPath.get(path) ?? []);
+    const paths = [...pathsOf(each, kustomizations)].flatMap((path) => kustomizations.get(path)?.merges ?? path);
+    const rendered = [...paths, ...each.merges].flatMap((path) => byPath.get(path) ?? []);
     const [wrong] = rendered.flatMap((file) => wrongLabel(file, namespace, setting));
     if (wrong === undefined) return [];
     const message = `replaces the namespace of its manifests by ${namespace} after \`mutate\` has run: ${wrong}`;
