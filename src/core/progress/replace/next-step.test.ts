@@ -115,15 +115,20 @@ for (const own of [undefined, 'Replace=true', 'Prune=false'])
     });
   });
 
-test('the new pod is checked also if the clock of the mover is an hour ahead', () => {
-  const podAt = (name: string, time: string) =>
-    podOf(name, true, {
-      creationTimestamp: `1970-01-01T${time}Z`,
-      annotations: { [injectionStatusKey]: '{"revision":"b"}' },
-    });
-  const earlier = [podAt('other', '00:09:58')];
-  const patch = releasePatch(example({ others: earlier }), { to: 'b', since: '1970-01-01T01:10:00Z' });
-  const { annotations } = (patch as { readonly metadata: { readonly annotations: object } }).metadata;
-  const found = successorsOf(seen({ pod: old({}, { annotations }), others: [...earlier, podAt('new', '00:10:00')] }));
-  assert.equal(found.map(({ metadata }) => metadata.name).join(), 'new');
-});
+for (const [when, since, createdAt] of [
+  ['the clock of the mover is an hour ahead', '01:10:00', '00:10:00'],
+  ['the previous replacement has just ended', '00:10:00', '00:10:00'],
+  ['both pods were created in the same second', '00:09:58', '00:09:58'],
+] as const)
+  test(`only the new pod is checked if ${when}`, () => {
+    const podAt = (name: string, time: string) =>
+      podOf(name, true, {
+        creationTimestamp: `1970-01-01T${time}Z`,
+        annotations: { [injectionStatusKey]: '{"revision":"b"}' },
+      });
+    const earlier = [podAt('older', '00:09:50'), podAt('other', '00:09:58')];
+    const patch = releasePatch(example({ others: earlier }), { to: 'b', since: `1970-01-01T${since}Z` });
+    const pod = old({}, { annotations: annotationsOf(patch) });
+    const found = successorsOf(seen({ pod, others: [...earlier, podAt('new', createdAt)] }));
+    assert.equal(found.map(({ metadata }) => metadata.name).join(), 'new');
+  });

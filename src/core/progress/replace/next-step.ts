@@ -92,14 +92,12 @@ function awaitReplacement(observed: Remaining, record: Replacement, nowMs: numbe
 /** The usual limit for the difference between the clocks of the mover and the API server. */
 const skewMs = 30_000;
 
-/**
- * A pod is new if it was created after `newestMs`, whatever the mover's clock says. Creation times have only whole seconds, so a pod
- * that was created around `since` or later counts too.
- */
-function newPodsOf({ set, replicas }: Remaining, { since, newestMs = Infinity }: Replacement): readonly Pod[] {
+/** The pods that did not exist at the beginning. The pod of the previous replacement is not among them, although it is only seconds older. */
+function newPodsOf({ set, replicas }: Remaining, { since, newest }: Replacement): readonly Pod[] {
   if (set === undefined || replicas === undefined) return [];
-  const earliestMs = Math.min(newestMs + 1, (parseRfc3339(since) ?? 0) - skewMs);
-  return podsOf(set, replicas).filter((pod) => createdMs(pod) >= earliestMs);
+  const earliestMs = newest?.createdMs ?? (parseRfc3339(since) ?? 0) - skewMs;
+  const known = new Set(newest?.names);
+  return podsOf(set, replicas).filter((pod) => createdMs(pod) >= earliestMs && !known.has(pod.metadata.name));
 }
 
 const readySinceMs = (pod: Pod): number => readinessChangedMs(pod) ?? 0;

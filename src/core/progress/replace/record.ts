@@ -18,8 +18,8 @@ const schema = z.object({
   hash: z.string().regex(/^[a-z0-9]{1,63}$/),
   to: z.string().max(63),
   since: z.string(),
-  /** The `createdMs` of the ReplicaSet's newest pod at the beginning. Earlier versions did not write it. */
-  newestMs: z.number().optional(),
+  /** The ReplicaSet's newest pods at the beginning, which were created in the same second. Earlier versions did not write it. */
+  newest: z.object({ createdMs: z.number(), names: z.array(z.string()) }).optional(),
   /** How many other pods were available at the beginning. */
   others: z.number(),
   /** Set for a hold or a rollback, so that a later call uses the same checks. */
@@ -76,11 +76,17 @@ export function releasePatch(
       replicaSet: set.metadata.name,
       hash: pod.metadata.labels?.[hashKey] ?? '',
       others: countOthers(pod, replicas),
-      newestMs: podsOf(set, replicas).reduce((newest, each) => Math.max(newest, createdMs(each)), 0),
+      newest: newestOf(podsOf(set, replicas)),
       ...intent,
     },
     changeOptions(pod, (own, added) => [added, ...own]),
   );
+}
+
+function newestOf(pods: readonly Pod[]): Replacement['newest'] {
+  const newestMs = pods.reduce((newest, each) => Math.max(newest, createdMs(each)), 0);
+  const names = pods.filter((each) => createdMs(each) === newestMs).map(({ metadata }) => metadata.name);
+  return { createdMs: newestMs, names };
 }
 
 /** Argo CD's annotations are lists with commas, and a pod may have its own items. */
