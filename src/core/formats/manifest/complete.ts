@@ -44,7 +44,7 @@ export function parseComplete(tape: Tape, start: number, end: number): ParseFail
   if ('message' in events) return events;
   const walk: Walk = { tape, shift: start, frames: [], cursor: start };
   const anchors = new Set<ByteString>();
-  for (const event of events) {
+  for (const event of withColonsInScalars(events, source)) {
     const lost =
       event.type === EVENT_ID.DOCUMENT || event.type === EVENT_ID.POP ? undefined : noteAnchor(anchors, event, source);
     if (lost !== undefined)
@@ -55,6 +55,23 @@ export function parseComplete(tape: Tape, start: number, end: number): ParseFail
   }
   return undefined;
 }
+
+/** In YAML 1.2, `[remote:]` has a pair without a value. kubectl reads the string `remote:`. */
+function* withColonsInScalars(events: readonly Event[], source: ByteString): Generator<Event> {
+  const eventsOfPair = 4;
+  for (let i = 0; i < events.length; i++) {
+    const [event, key] = [events[i]!, events[i + 1]];
+    const isPair =
+      event.type === EVENT_ID.MAPPING && event.style === COLLECTION_STYLE.FLOW && !hasBracket(source, event.start);
+    const isPlain = isPair && key?.type === EVENT_ID.SCALAR && key.style === SCALAR_STYLE.PLAIN && key.valueEnd > 0;
+    if (isPlain && /^:[,\]]/.test(source.slice(key.valueEnd, key.valueEnd + 2))) {
+      yield { ...key, valueEnd: key.valueEnd + 1 };
+      i += eventsOfPair - 1;
+    } else yield event;
+  }
+}
+
+const hasBracket = (text: ByteString, mapStart: number): boolean => text.charAt(mapStart) === '{';
 
 /** How many places of a document `repaired` may change. The document is parsed again for each. */
 const maxRepairs = 200;
@@ -105,7 +122,7 @@ function openNode(walk: Walk, event: NodeEvent): void {
   if (event.type === EVENT_ID.MAPPING || event.type === EVENT_ID.SEQUENCE) {
     const flow = event.style === COLLECTION_STYLE.FLOW;
     const map = event.type === EVENT_ID.MAPPING;
-    const hasBrackets = flow && (!map || tape.source.text.charAt(event.start + shift) === '{');
+    const hasBrackets = flow && (!map || hasBracket(tape.source.text, event.start + shift));
     frames.push({ node, flow, map, hasBrackets, children: 0 });
     walk.cursor = hasBrackets ? event.start + shift + 1 : afterProperties(walk, event);
   } else walk.cursor = endOf(tape, node);
