@@ -7,6 +7,7 @@ import { after, test } from 'node:test';
 import { readClusterStates } from '../status/read-clusters.ts';
 import { capture } from '../testing/capture.ts';
 import { automaticInjector, deployment, injectors, listText, namespace, pod } from '../testing/mesh-objects.ts';
+import { readCaServices } from './ca-services.ts';
 import { readGatewayObjects } from './gateway-objects.ts';
 import { markRetired } from './mark-retired.ts';
 import { reportUses } from './run.ts';
@@ -363,6 +364,12 @@ test('revision check: without the right to read holds or Services, nothing is pr
   await assert.rejects(
     reportUses('1-25-2', { ...states, clusters: withoutServices }, { output: 'table', config: '.' }, io),
     /whether `istioctl uninstall` deletes objects of gateways/,
+  );
+  const caServices = await readCaServices({ send: () => Promise.resolve({ status: 403, body: {} }) });
+  const withoutValues = states.clusters.map((each) => ({ ...each, gatewayObjects: [], caServices }));
+  await assert.rejects(
+    reportUses('1-25-2', { ...states, clusters: withoutValues }, { output: 'table', config: '.' }, io),
+    /whether another revision gets its certificates from 1-25-2/,
   );
 });
 

@@ -91,6 +91,10 @@ function requireAllKnown(revision: string, clusters: readonly ClusterState[], un
         hint: 'use an account that can list Services, ServiceAccounts, Roles and RoleBindings of all namespaces',
       },
     );
+  if (clusters.some(({ caServices }) => caServices === undefined))
+    throw new TransientError(`it is not known whether another revision gets its certificates from ${revision}`, {
+      hint: 'use an account that can list the ConfigMaps in the namespaces of the control planes',
+    });
 }
 
 /** `default` can be both a tag and a revision. */

@@ -33,13 +33,19 @@ export async function readControlPlanes(cluster: ApiServer, label?: LabelChange)
   };
 }
 
-/** The ConfigMaps with a revision label in the namespaces of control planes. */
+/** The ConfigMaps with a revision label in the namespaces of control planes. Those that the account may not list are left out. */
 export async function readMeshConfigMaps(
   cluster: ApiServer,
   known?: readonly string[],
 ): Promise<readonly JsonObject[]> {
   const namespaces = known ?? (await readOwnNamespaces(cluster));
-  return (await Promise.all(namespaces.map((namespace) => readConfigMaps(cluster, namespace)))).flat();
+  return (await Promise.all(namespaces.map((each) => readConfigMaps(cluster, each).catch(noneIfForbidden)))).flat();
+}
+
+/** Like `readMeshConfigMaps`. @throws TransientError if the account may not list some */
+export async function readAllMeshConfigMaps(cluster: ApiServer): Promise<readonly JsonObject[]> {
+  const namespaces = await readOwnNamespaces(cluster);
+  return (await Promise.all(namespaces.map((each) => readConfigMaps(cluster, each)))).flat();
 }
 
 /** Webhooks show the namespaces of control planes, and tenants cannot create webhooks. */
@@ -53,7 +59,7 @@ async function readOwnNamespaces(cluster: ApiServer): Promise<readonly string[]>
 
 async function readConfigMaps(cluster: ApiServer, namespace: string): Promise<readonly JsonObject[]> {
   const path = `/api/v1/namespaces/${namespace}/configmaps?labelSelector=${encodeURIComponent(revisionKey)}`;
-  return (await listIfServed<JsonObject>(cluster, path).catch(noneIfForbidden)) ?? [];
+  return (await listIfServed<JsonObject>(cluster, path)) ?? [];
 }
 
 /** Lists the objects in the namespaces of control planes. A tenant can give its own objects the same labels, so those are not kept. */

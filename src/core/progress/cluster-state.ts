@@ -31,8 +31,8 @@ export interface ClusterState extends InjectedKinds {
   readonly editedMs?: number | undefined;
   /** The Service that each mutating or validating webhook calls. */
   readonly webhooks?: readonly Readonly<Record<'configuration' | 'service' | 'namespace', string>>[];
-  /** The Service in `global.caAddress` of each revision that has this value. */
-  readonly caServices?: readonly Readonly<Record<'revision' | 'service', string>>[];
+  /** The Service in `global.caAddress` of each revision that has this value. Absent: unknown. */
+  readonly caServices?: readonly Readonly<Record<'revision' | 'service', string>>[] | undefined;
   /** The metadata of each MutatingWebhookConfiguration. */
   readonly configurations?: readonly { readonly labels?: Labels; readonly annotations?: Labels }[];
   /** The `--default-revision` of Fairway's injector. */
