@@ -132,3 +132,10 @@ for (const [when, since, createdAt] of [
     const found = successorsOf(seen({ pod, others: [...earlier, podAt('new', createdAt)] }));
     assert.equal(found.map(({ metadata }) => metadata.name).join(), 'new');
   });
+
+test('a pod that does not belong to the ReplicaSet has no successors', () => {
+  const annotations = { [injectionStatusKey]: '{"revision":"b"}' };
+  const successors = (pod: ReturnType<typeof old>) =>
+    successorsOf(seen({ pod, others: [podOf('new', true, { ...created, annotations })] })).length;
+  assert.deepEqual([old(), old({ hash: 'x' }), old({}, { labels: {} })].map(successors), [1, 0, 0]);
+});

@@ -42,18 +42,22 @@ export function nextStep(observed: Remaining, nowMs: number): Step {
   const record = replacementOf(pod);
   if (record === undefined)
     return leave(pod, refused('the mover has not written the record on the pod, and removed it'));
-  const [owner, labels] = [ownerOf(pod), pod.metadata.labels ?? {}];
-  const hasLabel = labels[hashKey] !== undefined;
+  const owner = ownerOf(pod);
+  const hasLabel = pod.metadata.labels?.[hashKey] !== undefined;
   if (owner !== undefined) {
     const awaitsRelease = !hasLabel && owner.kind === 'ReplicaSet' && owner.name === record.replicaSet;
     return awaitsRelease ? awaitRelease(observed, record, nowMs) : leave(pod, outcomeOf(record));
   }
-  if (set !== undefined && !selects(set.spec.selector, { [hashKey]: record.hash, ...labels }))
+  if (set !== undefined && !wouldAdopt(set, pod, record))
     return leave(pod, refused('other labels of the pod were changed, so it no longer belongs to its Deployment'));
   // ReplicaSets do not adopt such pods.
   if (hasEnded(pod)) return { kind: 'delete' };
   const isUndone = hasLabel || observed.isRecalled === true;
   return isUndone ? undo(observed, record, 'changed') : awaitReplacement(observed, record, nowMs);
+}
+
+function wouldAdopt({ spec }: ReplicaSet, { metadata }: Pod, { hash }: Replacement): boolean {
+  return selects(spec.selector, { [hashKey]: hash, ...metadata.labels });
 }
 
 /** If a policy denies the release, the ReplicaSet creates and deletes no pod until the label is back. */
@@ -119,10 +123,12 @@ const mostSuccessors = 5;
 
 /** The ready new pods whose proxies must be as good as that of `referenceOf`. None if the reference is not ready, because any ready pod is then better. */
 export function successorsOf(observed: Remaining): readonly Pod[] {
-  const { pod, isRecalled = false } = observed;
+  const { pod, set, isRecalled = false } = observed;
   const record = replacementOf(pod);
   const isReleased = ownerOf(pod) === undefined && pod.metadata.labels?.[hashKey] === undefined;
   if (record === undefined || !isReleased || isRecalled || !isPodReady(referenceOf(observed))) return [];
+  // Otherwise any pod with a forged record could make the mover remove pods of this Deployment.
+  if (set === undefined || !wouldAdopt(set, pod, record)) return [];
   const isSuccessor = (each: Pod): boolean =>
     isPodReady(each) && revisionName(proxyRevision(each.metadata) ?? '') === record.to;
   return newPodsOf(observed, record)
