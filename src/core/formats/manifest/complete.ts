@@ -1,17 +1,11 @@
 // The complete parser: writes the events of js-yaml to the same tape as the fast parser. It supports all of YAML 1.2
 // and is ten times slower. Aliases are never expanded.
-import { COLLECTION_STYLE, EVENT_ID, type Event, parseEvents, SCALAR_STYLE, type YAMLException } from 'js-yaml';
+import { COLLECTION_STYLE, EVENT_ID, type Event, SCALAR_STYLE } from 'js-yaml';
 import type { ByteString } from './bytes.ts';
-import { lineEnd, repaired, startsComment } from './repair.ts';
+import { eventsOf, hasBracket, type ParseFailure } from './events.ts';
+import { lineEnd, startsComment } from './repair.ts';
 import { closeNode, endOf, kinds, pushNode, setProperties, sliceOf, type Tape } from './tape.ts';
 
-/** A syntax error with its offset in the stream. */
-export interface ParseFailure {
-  readonly message: string;
-  readonly offset: number;
-}
-
-const maxDepth = 200;
 const scalarKinds: Readonly<Record<number, number>> = {
   [SCALAR_STYLE.PLAIN]: kinds.plain,
   [SCALAR_STYLE.SINGLE_QUOTED]: kinds.single,
@@ -44,7 +38,7 @@ export function parseComplete(tape: Tape, start: number, end: number): ParseFail
   if ('message' in events) return events;
   const walk: Walk = { tape, shift: start, frames: [], cursor: start };
   const anchors = new Set<ByteString>();
-  for (const event of withColonsInScalars(events, source)) {
+  for (const event of events) {
     const lost =
       event.type === EVENT_ID.DOCUMENT || event.type === EVENT_ID.POP ? undefined : noteAnchor(anchors, event, source);
     if (lost !== undefined)
@@ -54,48 +48,6 @@ export function parseComplete(tape: Tape, start: number, end: number): ParseFail
     else openNode(walk, event);
   }
   return undefined;
-}
-
-/** In YAML 1.2, `[remote:]` has a pair without a value. kubectl reads the string `remote:`. */
-function* withColonsInScalars(events: readonly Event[], source: ByteString): Generator<Event> {
-  const eventsOfPair = 4;
-  for (let i = 0; i < events.length; i++) {
-    const [event, key] = [events[i]!, events[i + 1]];
-    const isPair =
-      event.type === EVENT_ID.MAPPING && event.style === COLLECTION_STYLE.FLOW && !hasBracket(source, event.start);
-    const isPlain = isPair && key?.type === EVENT_ID.SCALAR && key.style === SCALAR_STYLE.PLAIN && key.valueEnd > 0;
-    if (isPlain && /^:[,\]]/.test(source.slice(key.valueEnd, key.valueEnd + 2))) {
-      yield { ...key, valueEnd: key.valueEnd + 1 };
-      i += eventsOfPair - 1;
-    } else yield event;
-  }
-}
-
-const hasBracket = (text: ByteString, mapStart: number): boolean => text.charAt(mapStart) === '{';
-
-/** How many places of a document `repaired` may change. The document is parsed again for each. */
-const maxRepairs = 200;
-
-function eventsOf(source: ByteString, start: number): Event[] | ParseFailure {
-  let text = source.replace(/[\x80-\xff]/g, 'é');
-  for (let repairs = 0; ; repairs++) {
-    try {
-      const events = parseEvents(text, { maxDepth: maxDepth });
-      const documents = events.filter((event) => event.type === EVENT_ID.DOCUMENT).length;
-      return documents > 1 ? { message: 'a second document begins without a separator', offset: start } : events;
-    } catch (error) {
-      if (!isYamlException(error)) throw error;
-      const position = error.mark?.position ?? 0;
-      const next = repairs < maxRepairs ? repaired(text, error.reason, position) : undefined;
-      if (next === undefined) return { message: error.reason, offset: start + position };
-      text = next;
-    }
-  }
-}
-
-/** Checks the name, because the bundle loads js-yaml on first use and cannot import its class here. */
-function isYamlException(error: unknown): error is YAMLException {
-  return error instanceof Error && error.name === 'YAMLException';
 }
 
 type NodeEvent = Exclude<Event, { type: typeof EVENT_ID.DOCUMENT | typeof EVENT_ID.POP }>;
