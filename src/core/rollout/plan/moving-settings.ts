@@ -1,16 +1,27 @@
 // The settings of fairway.yml whose edit can move pods, although each namespace keeps its revision.
-import { type Fleet, remutateAfterMs } from '../fleet/index.ts';
+import { type Fleet, type FleetMover, mayBeginUpdates, remutateAfterMs } from '../fleet/index.ts';
 
 /** Their keys, sorted; undefined if there are none. */
-export function movingSettings(from: Fleet | undefined, to: Fleet): readonly string[] | undefined {
+export function movingSettings(from: Fleet | undefined, to: Fleet, nowMs: number): readonly string[] | undefined {
   if (from === undefined) return undefined;
   const keys = [
     ...(labelsMore(from, to) ? ['admission.unlabelled'] : []),
     ...(paceMs(to) < paceMs(from) ? ['mover.pace'] : []),
+    ...(to.mover.pace === 'off' ? [] : moverKeys(from.mover, to.mover, nowMs)),
     // The pace also limits remutateAfter, and has its own key.
     ...(relabelsSooner({ ...from, mover: to.mover }, to) ? ['remutateAfter'] : []),
   ];
-  return keys.length === 0 ? undefined : keys;
+  return keys.length === 0 ? undefined : keys.toSorted();
+}
+
+/** The settings that let waiting pods move now. */
+function moverKeys(from: FleetMover, to: FleetMover, nowMs: number): readonly string[] {
+  const opens = (key: 'freezes' | 'windows'): boolean =>
+    mayBeginUpdates(to, nowMs) && !mayBeginUpdates({ ...to, [key]: from[key] }, nowMs);
+  const hasNewWay = to.ways.some((way) => !from.ways.includes(way));
+  return [...(['freezes', 'windows'] as const).filter(opens), ...(hasNewWay ? ['ways'] : [])].map(
+    (key) => `mover.${key}`,
+  );
 }
 
 /** Whether a pattern with `label` is new, or an exception from one is gone. */

@@ -124,7 +124,7 @@ export function plan({ from, to, inventory, nowMs, nextSteps }: PlanInput): Plan
     stuck,
     shadowed,
     relabels,
-    ...withoutUndefined({ movingSettings: movingSettings(from?.fleet, to.fleet) }),
+    ...withoutUndefined({ movingSettings: movingSettings(from?.fleet, to.fleet, nowMs) }),
     bound,
     doneByMs: Math.min(nowMs + bound.totalMs, latestDateMs),
     ...sidecarChanges(changes, versions, inventory),
