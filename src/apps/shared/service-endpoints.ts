@@ -25,9 +25,11 @@ interface Endpoints {
   readonly addresses: readonly { readonly host: string; readonly port: number }[];
   /** There is no Service, or none of its pods is ready. */
   readonly isSilent: boolean;
+  /** The account may not read the Service or its EndpointSlices. */
+  readonly isForbidden?: boolean;
 }
 
-const unknown: Endpoints = { addresses: [], isSilent: false };
+const unknown = (status: number): Endpoints => ({ addresses: [], isSilent: false, isForbidden: status === 403 });
 
 /**
  * The addresses of the Service's pods. The Service's own address is valid only in the cluster; outside, it may belong to another machine.
@@ -38,12 +40,12 @@ export async function readEndpoints(cluster: ApiServer, { namespace, name, port 
   const { status, body } = await cluster.send({ method: 'GET', path });
   if (status === 404) return { addresses: [], isSilent: true };
   const { type, ports = [] } = (body as ServiceObject | undefined)?.spec ?? {};
-  if (status !== 200 || type === 'ExternalName') return unknown;
+  if (status !== 200 || type === 'ExternalName') return unknown(status);
   const portName = ports.find((each) => each.port === port)?.name ?? '';
   const selector = encodeURIComponent(`kubernetes.io/service-name=${name}`);
   const slicesPath = `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices?labelSelector=${selector}`;
   const listed = await cluster.send({ method: 'GET', path: slicesPath });
-  if (listed.status !== 200) return unknown;
+  if (listed.status !== 200) return unknown(listed.status);
   const slices = (listed.body as { readonly items?: readonly Slice[] | null }).items ?? [];
   const ready = slices.flatMap(({ ports: offered, endpoints }) =>
     (endpoints ?? [])

@@ -36,7 +36,7 @@ export async function placeHold(cluster: ApiServer, hold: Hold, clock: Clock): P
   if (active !== undefined && active.revision !== revision)
     throw new UsageError(describeHold(active), { hint: `end that hold first: ${releaseCommand(namespace)}` });
   await checkInjection(cluster, hold);
-  if ((await readSilentRevisions(cluster, revision)).includes(revision))
+  if ((await readSilentRevisions(cluster, revision)).silent.includes(revision))
     throw notRunning(revision, 'its control plane has no ready pod');
   await writeHold(cluster, hold, { stored: stored[0], isActive: active !== undefined }, clock.sleep);
   const pod = await waitForEffect(cluster, hold, clock);

@@ -39,14 +39,14 @@ export async function readAdoptions(
   const dryRuns = await readDryRuns(cluster, facts);
   const tried = adopt({ ...facts, dryRuns });
   if (!tried.some(needsConfiguration)) return tried;
-  const [configuration, silent, sidecarKinds] = await Promise.all([
+  const [configuration, { silent, problems: unchecked }, sidecarKinds] = await Promise.all([
     readSelecting(cluster, undefined, 'removed'),
     readSilentRevisions(cluster),
     readSidecarKinds(cluster, facts.rules?.versionOf),
   ]);
   const options = { kinds: sidecarKinds, skipsPods: report === undefined };
   const { problems, ...rejected } = await readRisks(cluster, tried.filter(needsConfiguration), facts, options);
-  report?.(problems);
+  report?.([...unchecked, ...problems]);
   const ownInjectors = injectedByFairway(facts.injectors);
   return adopt({ ...facts, ...rejected, dryRuns, silent, sidecarKinds, ownInjectors, configuration });
 }

@@ -22,7 +22,7 @@ test('a revision is silent if the Service of its istiod has no ready pod', async
       body: { items: path.includes('webhook') ? ['up', 'down'].map(takenOver) : slices },
     });
   };
-  assert.deepEqual(await readSilentRevisions({ send }), ['down']);
+  assert.deepEqual(await readSilentRevisions({ send }), { silent: ['down'], problems: [] });
 });
 
 test('a throttled list of endpoints is repeated, and a failed one is an error', async () => {
@@ -32,10 +32,21 @@ test('a throttled list of endpoints is repeated, and a failed one is an error', 
     ...(path.includes('endpointslices') && answers.shift()),
     body: { items: path.includes('webhook') ? [takenOver('down')] : [] },
   });
-  assert.deepEqual(await readSilentRevisions({ send }), ['down']);
-  assert.deepEqual(await readSilentRevisions({ send }, 'other'), []);
+  assert.deepEqual(await readSilentRevisions({ send }), { silent: ['down'], problems: [] });
+  assert.deepEqual((await readSilentRevisions({ send }, 'other')).silent, []);
   await assert.rejects(readSilentRevisions({ send }), /endpointslices.*: HTTP 500$/);
 });
 
-test('an account without rights finds none', async () =>
-  assert.deepEqual(await readSilentRevisions({ send: () => Promise.resolve({ status: 403, body: {} }) }), []));
+for (const [forbidden, codes] of [
+  ['/', []],
+  ['/services/', ['injector-unchecked']],
+  ['/endpointslices', ['injector-unchecked']],
+] as const)
+  test(`an account that may not read ${forbidden} finds none`, async () => {
+    const send: ApiServer['send'] = async ({ path }) => ({
+      status: path.includes(forbidden) ? 403 : 200,
+      body: { items: [takenOver('down')] },
+    });
+    const { silent, problems } = await readSilentRevisions({ send });
+    assert.deepEqual([silent, problems.map(({ code }) => code)], [[], codes]);
+  });

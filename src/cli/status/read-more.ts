@@ -27,12 +27,15 @@ import { readRisks } from './read-risks.ts';
 
 export async function readMore(cluster: ApiServer, state: ClusterState, flags: StatesFlags, io: Io) {
   const known = { namespaces: await namespacesOf(cluster), configurations: await configurationsOf(cluster) };
-  const more = await readSelections(cluster, { ...state, ...known }, flags);
+  // Files have no endpoints.
+  const planes = flags.manifests === undefined ? await readSilentRevisions(cluster) : { silent: [], problems: [] };
+  const more = { ...(await readSelections(cluster, { ...state, ...known }, flags)), silent: planes.silent };
   // Errors become warnings, because the exit code describes only the progress.
   const stale = (await readStaleRules(cluster, known, rulesFrom({ lock: undefined, ...state }))).map(asWarning);
   writeProblems(
     inCluster(state, [
       ...stale,
+      ...planes.problems,
       ...unlistedProblems(more.failingProxies, state),
       ...remoteFindings(known.configurations),
     ]),
@@ -58,13 +61,10 @@ async function readSelections(
 ) {
   const hasKeptProxies = inventory.workloads.some(({ kindDependences }) => kindDependences?.includes('injected'));
   const users = await readLabelUsers(cluster, namespaces);
-  // Files have no endpoints.
-  const silent = manifests === undefined ? await readSilentRevisions(cluster) : [];
   const namespaceLabels = new Map(namespaces.map((each) => [each.name, selectableLabels(each)]));
   return {
     ...users,
     manualGateways: await withGatewaysOfWorkloads(cluster, users.manualGateways, inventory),
-    silent,
     failingProxies: await readFailingProxies(cluster),
     images: await readIstiodImages(cluster),
     sidecarKinds: await readSidecarKinds(cluster, proxyVersions(fleet).versionOf, hasKeptProxies),
