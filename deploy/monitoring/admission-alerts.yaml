@@ -28,7 +28,7 @@ groups:
         for: 10m
         labels: { severity: critical }
         annotations:
-          summary: The controller cannot write the tables of the policy.
+          summary: The controller cannot write the tables of the policy, or its Lease.
           runbook: docs/runbooks/admission-policy-errors.md
       - alert: FairwayAdmissionCertificateExpiring
         expr: min without (instance, pod) (fairway_admission_certificate_not_after_timestamp_seconds > 0) - time() < 2 * 86400

@@ -128,7 +128,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: The controller cannot write the tables of the policy.
+              summary: The controller cannot write the tables of the policy, or its Lease.
               runbook: docs/runbooks/admission-policy-errors.md
   - interval: 1m
     input_series:

@@ -377,8 +377,15 @@ test('revision check warns of objects that are only a part of a cluster', async 
   const { stderr } = await check('1-25-2', ...unused);
   assert.match(stderr, /no Deployment, no ValidatingWebhookConfiguration, pods of only one namespace/);
   assert.match(stderr, /kubectl get \S*validatingwebhookconfigurations/);
+  assert.match(stderr, /no ConfigMap of an injector/);
   const validator = { ...injectors[0], kind: 'ValidatingWebhookConfiguration' };
-  const rest = [validator, deployment('shop/web'), pod('cart/a', 'Job/a', '1-26-0')];
+  const metadata = {
+    name: 'istio-sidecar-injector-1-26-0',
+    namespace: 'istio-system',
+    labels: { 'istio.io/rev': '1-26-0' },
+  };
+  const values = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { values: '{}' } };
+  const rest = [validator, values, deployment('shop/web'), pod('cart/a', 'Job/a', '1-26-0')];
   assert.equal((await check('1-25-2', ...unused, ...rest)).stderr, '');
 });
 

@@ -3,7 +3,7 @@ import { resourceOf } from '../../core/admission/install/index.ts';
 import { objectsOf, readValue, transformStream } from '../../core/formats/manifest/index.ts';
 import { ManifestError, type Problem, UsageError } from '../../core/std/errors.ts';
 import { asList, asObject, type JsonObject, nameOf, textAt } from '../../core/std/json.ts';
-import { isFinished } from '../../core/workload/index.ts';
+import { controlPlaneNamespace, isFinished, revisionKey, settingsIn } from '../../core/workload/index.ts';
 import type { ApiServer, ClusterResponse } from '../../ports/cluster.ts';
 import { findFiles, readSource } from '../mutate/sources.ts';
 import type { Io } from './io.ts';
@@ -56,8 +56,18 @@ export async function findGaps(cluster: ApiServer): Promise<readonly Problem[]> 
   const pods = await list<Named>(cluster, '/api/v1/pods');
   if (new Set(pods.map(({ metadata }) => metadata.namespace)).size === 1) gaps.push('pods of only one namespace');
   const message = `the objects seem incomplete (${gaps.join(', ')}), so others may use the revision`;
-  return gaps.length === 0 ? [] : [{ code: 'objects-incomplete', severity: 'warning', message, hint }];
+  const texts = [...(gaps.length === 0 ? [] : [{ message, hint }]), ...((await hasValues(cluster)) ? [] : [noValues])];
+  return texts.map((text) => ({ code: 'objects-incomplete', severity: 'warning', ...text }));
 }
+
+async function hasValues(cluster: ApiServer): Promise<boolean> {
+  return (await list<JsonObject>(cluster, '/api/v1/configmaps')).some((each) => settingsIn(each).values !== undefined);
+}
+
+const noValues = {
+  message: 'the objects have no ConfigMap of an injector, so another revision may get its certificates from this one',
+  hint: `add them: kubectl -n ${controlPlaneNamespace} get configmaps -l ${revisionKey} -o yaml`,
+};
 
 function missingObjects(kind: string, unknown: string): UsageError {
   return new UsageError(`the objects contain no ${kind}, so ${unknown}`, { hint });

@@ -11,7 +11,7 @@ import { withFailures } from './send-request.ts';
 
 interface SilentRevisions {
   readonly silent: readonly string[];
-  /** A warning of the revisions that the account may not check. */
+  /** A warning about the revisions that the account may not check. */
   readonly problems: readonly Problem[];
 }
 

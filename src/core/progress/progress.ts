@@ -46,7 +46,9 @@ export function progressOf(input: ProgressInput): Progress {
 }
 
 function endState({ clusters, nowMs }: ProgressInput): Progress['state'] {
-  return clusters.some((each) => hasUnreadMachines(each, nowMs) || hasTie(each)) ? 'unknown' : 'finished';
+  return clusters.some((each) => hasUnreadMachines(each, nowMs) || hasTie(withReportedMachines(each, nowMs)))
+    ? 'unknown'
+    : 'finished';
 }
 
 /** If two patterns tie for a namespace, it has no revision, and its proxies are not counted. */

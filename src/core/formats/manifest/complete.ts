@@ -2,7 +2,7 @@
 // and is ten times slower. Aliases are never expanded.
 import { COLLECTION_STYLE, EVENT_ID, type Event, SCALAR_STYLE } from 'js-yaml';
 import type { ByteString } from './bytes.ts';
-import { eventsOf, hasBracket, type ParseFailure } from './events.ts';
+import { eventsOf, type ParseFailure, startsWithBrace } from './events.ts';
 import { lineEnd, startsComment } from './repair.ts';
 import { closeNode, endOf, kinds, pushNode, setProperties, sliceOf, type Tape } from './tape.ts';
 
@@ -74,7 +74,7 @@ function openNode(walk: Walk, event: NodeEvent): void {
   if (event.type === EVENT_ID.MAPPING || event.type === EVENT_ID.SEQUENCE) {
     const flow = event.style === COLLECTION_STYLE.FLOW;
     const map = event.type === EVENT_ID.MAPPING;
-    const hasBrackets = flow && (!map || hasBracket(tape.source.text, event.start + shift));
+    const hasBrackets = flow && (!map || startsWithBrace(tape.source.text, event.start + shift));
     frames.push({ node, flow, map, hasBrackets, children: 0 });
     walk.cursor = hasBrackets ? event.start + shift + 1 : afterProperties(walk, event);
   } else walk.cursor = endOf(tape, node);

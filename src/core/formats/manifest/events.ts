@@ -44,7 +44,7 @@ function* withColonsInScalars(events: readonly Event[], source: ByteString): Gen
   for (let i = 0; i < events.length; i++) {
     const [event, key] = [events[i]!, events[i + 1]];
     const isPair =
-      event.type === EVENT_ID.MAPPING && event.style === COLLECTION_STYLE.FLOW && !hasBracket(source, event.start);
+      event.type === EVENT_ID.MAPPING && event.style === COLLECTION_STYLE.FLOW && !startsWithBrace(source, event.start);
     const isPlain = isPair && key?.type === EVENT_ID.SCALAR && key.style === SCALAR_STYLE.PLAIN && key.valueEnd > 0;
     if (isPlain && /^:[,\]]/.test(source.slice(key.valueEnd, key.valueEnd + 2))) {
       yield { ...key, valueEnd: key.valueEnd + 1 };
@@ -53,4 +53,4 @@ function* withColonsInScalars(events: readonly Event[], source: ByteString): Gen
   }
 }
 
-export const hasBracket = (text: ByteString, mapStart: number): boolean => text.charAt(mapStart) === '{';
+export const startsWithBrace = (text: ByteString, mapStart: number): boolean => text.charAt(mapStart) === '{';

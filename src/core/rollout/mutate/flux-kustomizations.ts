@@ -19,7 +19,7 @@ export function fluxKustomizations(files: readonly ManifestFile[], known: Kustom
     const resources = paths
       .filter((each) => each.startsWith(`${folder}/`))
       .map((each) => foldersAbove(each).find((above) => above.startsWith(folder) && known.has(above)) ?? each);
-    return [{ ...target, folder, resources, isComponent: false, patches: [], merges: [] }];
+    return [{ ...target, folder, resources, isComponent: false, patches: [], untargetedPatches: [] }];
   });
 }
 

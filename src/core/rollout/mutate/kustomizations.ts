@@ -28,8 +28,8 @@ export interface Kustomization {
   /** The paths of the files and folders that it renders. */
   readonly resources: readonly string[];
   readonly patches: readonly TargetedPatch[];
-  /** The paths of the patches without a target. Each names its object itself. */
-  readonly merges: readonly string[];
+  /** The paths of the patches that name their object themselves. */
+  readonly untargetedPatches: readonly string[];
 }
 
 /** An item of `patches`, or a PatchTransformer, with a file and a target. */
@@ -77,15 +77,11 @@ function kustomizationOf(file: ManifestFile): readonly (Kustomization & { readon
     isComponent: object.value['kind'] === 'Component',
     resources: ['resources', 'bases', 'components'].flatMap((key) => pathsAt(object.value, key, folder)),
     patches: targeted(objectsAt(object.value, 'patches'), folder),
-    merges: mergesOf(object.value, folder),
+    untargetedPatches: [
+      ...untargeted(objectsAt(object.value, 'patches'), folder),
+      ...pathsAt(object.value, 'patchesStrategicMerge', folder),
+    ],
   }));
-}
-
-function mergesOf(value: JsonObject, folder: string): readonly string[] {
-  const paths = objectsAt(value, 'patches').flatMap(({ path, target }) =>
-    typeof path === 'string' && !isObject(target) ? below(folder, path) : [],
-  );
-  return [...paths, ...pathsAt(value, 'patchesStrategicMerge', folder)];
 }
 
 /** Each `offset` is that of the value at `path`, or else that of the object. */
@@ -107,7 +103,13 @@ function withTransformers(own: Kustomization, transformers: readonly JsonObject[
   const ofKind = (name: string) => transformers.filter(({ kind }) => kind === name);
   const last = ofKind('NamespaceTransformer').findLast(({ unsetOnly }) => unsetOnly !== true);
   const namespace = textAt(asObject(last?.['metadata']), 'namespace') || own.namespace;
-  return { ...own, namespace, patches: [...own.patches, ...targeted(ofKind('PatchTransformer'), own.folder)] };
+  const patches = ofKind('PatchTransformer');
+  return {
+    ...own,
+    namespace,
+    patches: [...own.patches, ...targeted(patches, own.folder)],
+    untargetedPatches: [...own.untargetedPatches, ...untargeted(patches, own.folder)],
+  };
 }
 
 function inlineTransformers({ transformers }: JsonObject): readonly ByteText[] {
@@ -119,6 +121,12 @@ function inlineTransformers({ transformers }: JsonObject): readonly ByteText[] {
 function targeted(patches: readonly JsonObject[], folder: string): readonly TargetedPatch[] {
   return patches.flatMap(({ path: name, target }) =>
     typeof name === 'string' && isObject(target) ? [{ name, path: below(folder, name), target }] : [],
+  );
+}
+
+function untargeted(patches: readonly JsonObject[], folder: string): readonly string[] {
+  return patches.flatMap(({ path, target }) =>
+    typeof path === 'string' && !isObject(target) ? below(folder, path) : [],
   );
 }
 

@@ -55,6 +55,25 @@ const rows: readonly (readonly [
     undefined,
     ['kustomization.yaml'],
   ],
+  [
+    'of the patch of a transformer',
+    {
+      'kustomization.yaml': 'namespace: pay\ntransformers: [t.yaml]',
+      't.yaml': 'kind: PatchTransformer\npath: d.yaml',
+      'd.yaml': shop,
+    },
+    undefined,
+    ['kustomization.yaml'],
+  ],
+  [
+    'of a patch without a pod template',
+    {
+      'kustomization.yaml': 'namespace: pay\npatches: [{path: d.yaml}]',
+      'd.yaml': shop.replace(/^spec: .*/m, 'spec: {replicas: 3}'),
+    },
+    undefined,
+    [],
+  ],
   ['of other files', { 'kustomization.yaml': 'namespace: pay\nresources: [e.yaml]', 'd.yaml': shop }, undefined, []],
   ['without a namespace', { 'kustomization.yaml': 'resources: [d.yaml]', 'd.yaml': shop }, undefined, []],
   [

@@ -25,8 +25,10 @@ export function renderedNamespaces(
   const warningsOf = (each: Kustomization, more = {}) => {
     const { namespace } = each;
     if (namespace === undefined) return [];
-    const paths = [...pathsOf(each, kustomizations)].flatMap((path) => kustomizations.get(path)?.merges ?? path);
-    const rendered = [...paths, ...each.merges].flatMap((path) => byPath.get(path) ?? []);
+    const paths = [...pathsOf(each, kustomizations)];
+    const owners = [each, ...paths.flatMap((path) => kustomizations.get(path) ?? [])];
+    const patches = owners.flatMap(({ untargetedPatches }) => untargetedPatches);
+    const rendered = [...paths, ...patches].flatMap((path) => byPath.get(path) ?? []);
     const [wrong] = rendered.flatMap((file) => wrongLabel(file, namespace, setting));
     if (wrong === undefined) return [];
     const message = `replaces the namespace of its manifests by ${namespace} after \`mutate\` has run: ${wrong}`;
@@ -49,6 +51,7 @@ function wrongLabel({ source }: ManifestFile, namespace: string, setting: Settin
   };
   const right = revisionIn(namespace);
   return readWorkloads(source, setting.kinds).workloads.flatMap((workload) => {
+    if (workload.pod === undefined) return [];
     const own = workload.namespace ?? setting.namespace;
     // Without a namespace, only `--revision` gives a label. Otherwise the workload has an error of its own.
     const label = own === undefined && setting.revisionOf(own).kind !== 'assigned' ? right : revisionIn(own);
