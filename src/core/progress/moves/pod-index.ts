@@ -1,5 +1,6 @@
 // The running pods with a proxy, in little memory: replicas differ only in their names, so they share all other metadata.
 import { startKey } from '../../sidecar/handover/index.ts';
+import { parseObject, textAt } from '../../std/json.ts';
 import {
   type Controller,
   gatewayNameKey,
@@ -86,7 +87,9 @@ export function replicasLike(metadata: IndexedObject['metadata'], revision: stri
 function sharedMetadata(metadata: IndexedObject['metadata'], revision: string): Replicas['metadata'] {
   const { namespace, deletionTimestamp } = metadata;
   const [owner, injected] = [ownerOf({ metadata }), injectedRevision(metadata)];
-  const annotations = pick(metadata.annotations, [revisionKey, injectKey, moverKey, replacedKey, startKey]);
+  const annotations = pick(metadata.annotations, [revisionKey, injectKey, moverKey, startKey]);
+  const record = metadata.annotations?.[replacedKey];
+  if (record !== undefined) annotations[replacedKey] = shortRecord(record);
   if (injected !== undefined)
     annotations[injectionStatusKey] = JSON.stringify({ revision: injected.slice(0, longest) });
   const left = revisionBeforeMove(metadata)?.slice(0, longest);
@@ -102,7 +105,14 @@ function sharedMetadata(metadata: IndexedObject['metadata'], revision: string): 
   };
 }
 
-/** An annotation can have 256 KiB. Those that Fairway and Istio write are shorter than this. */
+/** The record of a replacement can have any length. Without it, the mover would not finish the replacement. */
+function shortRecord(text: string): string {
+  const record = parseObject(text) ?? {};
+  const [deployment, to] = ['deployment', 'to'].map((key) => textAt(record, key)?.slice(0, longest));
+  return JSON.stringify({ deployment, to });
+}
+
+/** An annotation can have 256 KiB. The others that Fairway and Istio write are shorter than this. */
 const longest = 1000;
 
 function pick(all: Labels | undefined, keys: readonly string[]): Record<string, string> {
