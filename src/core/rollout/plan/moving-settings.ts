@@ -14,10 +14,11 @@ export function movingSettings(from: Fleet | undefined, to: Fleet, nowMs: number
   return keys.length === 0 ? undefined : keys.toSorted();
 }
 
-/** The settings that let waiting pods move now. */
+/** The settings that have kept pods waiting, and no longer do. */
 function moverKeys(from: FleetMover, to: FleetMover, nowMs: number): readonly string[] {
-  const opens = (key: 'freezes' | 'windows'): boolean =>
-    mayBeginUpdates(to, nowMs) && !mayBeginUpdates({ ...to, [key]: from[key] }, nowMs);
+  const allows = (mover: FleetMover, key: 'freezes' | 'windows'): boolean =>
+    mayBeginUpdates({ freezes: [], windows: [], [key]: mover[key] }, nowMs);
+  const opens = (key: 'freezes' | 'windows'): boolean => allows(to, key) && !allows(from, key);
   const hasNewWay = to.ways.some((way) => !from.ways.includes(way));
   return [...(['freezes', 'windows'] as const).filter(opens), ...(hasNewWay ? ['ways'] : [])].map(
     (key) => `mover.${key}`,
