@@ -4,16 +4,11 @@ import { type JsonObject, objectAt, textAt } from '../../core/std/json.ts';
 import { revisionKey, settingsIn, validRevisionName } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { readAllMeshConfigMaps } from '../shared/control-planes.ts';
-import { isForbidden } from '../shared/list-objects.ts';
+import { unknownIfForbidden } from '../shared/list-objects.ts';
 
 /** Undefined if the account may not list the ConfigMaps of a control plane. */
 export async function readCaServices(cluster: ApiServer): Promise<ClusterState['caServices']> {
-  try {
-    return (await readAllMeshConfigMaps(cluster)).flatMap(caServiceOf);
-  } catch (error) {
-    if (isForbidden(error)) return undefined;
-    throw error;
-  }
+  return (await readAllMeshConfigMaps(cluster).catch(unknownIfForbidden))?.flatMap(caServiceOf);
 }
 
 function caServiceOf(configMap: JsonObject) {

@@ -2,7 +2,7 @@
 import type { ClusterState } from '../../core/progress/index.ts';
 import { componentKey, listPath, type ObjectType, prunedWith } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
-import { isForbidden, list, metadataOnly, type Named } from '../shared/list-objects.ts';
+import { list, metadataOnly, type Named, unknownIfForbidden } from '../shared/list-objects.ts';
 
 const types: readonly ObjectType[] = [
   ['v1', 'Service', 'services'],
@@ -13,12 +13,7 @@ const types: readonly ObjectType[] = [
 
 /** Undefined if the account may not list one of the kinds. */
 export async function readGatewayObjects(cluster: ApiServer): Promise<ClusterState['gatewayObjects']> {
-  try {
-    return (await Promise.all(types.map((type) => readType(cluster, type)))).flat();
-  } catch (error) {
-    if (isForbidden(error)) return undefined;
-    throw error;
-  }
+  return (await Promise.all(types.map((type) => readType(cluster, type))).catch(unknownIfForbidden))?.flat();
 }
 
 async function readType(cluster: ApiServer, type: ObjectType) {

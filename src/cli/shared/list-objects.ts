@@ -113,6 +113,12 @@ export function noneIfForbidden(error: unknown): readonly never[] {
   throw error;
 }
 
+/** For a check in which a missing right must not count as an empty list. */
+export function unknownIfForbidden(error: unknown): undefined {
+  if (isForbidden(error)) return undefined;
+  throw error;
+}
+
 export function failedRead(path: string, status: number, body: unknown): TransientError {
   const hint =
     status === 401

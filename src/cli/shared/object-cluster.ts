@@ -45,7 +45,7 @@ export async function requirePods(cluster: ApiServer): Promise<void> {
   }
 }
 
-/** A warning if the objects lack what nearly every cluster with Istio has. */
+/** Warns if the objects lack what nearly every cluster with Istio has. */
 export async function findGaps(cluster: ApiServer): Promise<readonly Problem[]> {
   const gaps: string[] = [];
   for (const [kind, group] of [
@@ -56,16 +56,20 @@ export async function findGaps(cluster: ApiServer): Promise<readonly Problem[]> 
   const pods = await list<Named>(cluster, '/api/v1/pods');
   if (new Set(pods.map(({ metadata }) => metadata.namespace)).size === 1) gaps.push('pods of only one namespace');
   const message = `the objects seem incomplete (${gaps.join(', ')}), so others may use the revision`;
-  const texts = [...(gaps.length === 0 ? [] : [{ message, hint }]), ...((await hasValues(cluster)) ? [] : [noValues])];
-  return texts.map((text) => ({ code: 'objects-incomplete', severity: 'warning', ...text }));
+  const incomplete = gaps.length === 0 ? [] : [{ ...gapWarning, message, hint }];
+  return (await hasInjectorConfigMap(cluster)) ? incomplete : [...incomplete, noInjectorConfigMap];
 }
 
-async function hasValues(cluster: ApiServer): Promise<boolean> {
+async function hasInjectorConfigMap(cluster: ApiServer): Promise<boolean> {
   return (await list<JsonObject>(cluster, '/api/v1/configmaps')).some((each) => settingsIn(each).values !== undefined);
 }
 
-const noValues = {
-  message: 'the objects have no ConfigMap of an injector, so another revision may get its certificates from this one',
+const gapWarning = { code: 'objects-incomplete', severity: 'warning' } as const;
+
+const noInjectorConfigMap: Problem = {
+  ...gapWarning,
+  message:
+    'the objects have no ConfigMap of an injector, so it is not known whether another revision gets its certificates from this one',
   hint: `add them: kubectl -n ${controlPlaneNamespace} get configmaps -l ${revisionKey} -o yaml`,
 };
 

@@ -9,7 +9,7 @@ export function headline(progress: Progress, nowMs: number): string {
   if (state === 'finished') return `Finished: ${all} have the revision of rollouts.yml.`;
   if (state === 'unknown' && unreachable.length > 0) return `Unknown: ${all} have moved in the clusters that answered.`;
   if (state === 'unknown')
-    return `Unknown: ${all} have moved, but not all are counted: the mover cannot read its virtual machines, or two patterns tie.`;
+    return `Unknown: ${all} have moved, but others may not be counted. Either the mover cannot read its virtual machines, or two patterns tie for a namespace.`;
   const shown = shownRevisions(progress);
   const [counts, percent] = countsOf(Object.values(shown));
   const names = Object.keys(shown).length > 0 ? Object.keys(shown) : new Set(progress.stragglers.map(({ to }) => to));

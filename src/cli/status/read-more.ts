@@ -18,7 +18,7 @@ import { readFailingProxies } from '../shared/failing-proxies.ts';
 import type { Io } from '../shared/io.ts';
 import { readIstiodImages, readSidecarKinds } from '../shared/istiods.ts';
 import { readLabelUsers, readManualGateways } from '../shared/label-users.ts';
-import { isForbidden, noneIfForbidden } from '../shared/list-objects.ts';
+import { noneIfForbidden, unknownIfForbidden } from '../shared/list-objects.ts';
 import { writeProblems } from '../shared/print.ts';
 import { readSilentRevisions } from '../shared/silent-revisions.ts';
 import { readStaleRules } from '../shared/stale-rules.ts';
@@ -90,10 +90,5 @@ async function readKrispr(
   configurations: Snapshot['configurations'],
 ): Promise<ClusterState['krispr']> {
   if (krisprsOf(configurations).length > 0) return 'webhook';
-  try {
-    return (await isPolicyBound(cluster)) ? 'policy' : 'none';
-  } catch (error) {
-    if (isForbidden(error)) return undefined;
-    throw error;
-  }
+  return await isPolicyBound(cluster).then((isBound) => (isBound ? 'policy' : 'none'), unknownIfForbidden);
 }

@@ -2,6 +2,7 @@
 import { type Fleet, unlabelledAction } from '../rollout/fleet/index.ts';
 import { type Hold, wantedRevision } from '../rollout/hold/index.ts';
 import { type ClusterInventory, workloadKey } from '../rollout/inventory/index.ts';
+import { tieProblems } from '../rollout/plan/index.ts';
 import { type Assignment, createResolver, type Lock, type Rollouts, slots } from '../rollout/spec/index.ts';
 import { clockSkewMs } from '../std/duration.ts';
 import type { Problem } from '../std/errors.ts';
@@ -88,10 +89,12 @@ export function resolverOf({ rollouts, lock, fleet }: ClusterState): (namespace:
   return createResolver({ rollouts, lock, fleet, slotOf: slots(fleet.salt) }).resolve;
 }
 
-/** The namespaces with running proxies, in pods or on virtual machines. */
-export function namespacesWithProxies({ inventory: { workloads, machines = [] } }: ClusterState): ReadonlySet<string> {
+/** An error for each namespace with proxies for which two patterns tie. It has no revision, so its proxies are not counted. */
+export function tiesOf(cluster: ClusterState, resolve = resolverOf(cluster)): readonly Problem[] {
+  const { workloads, machines = [] } = cluster.inventory;
   const withProxies = [...workloads.filter(({ running }) => running !== undefined), ...machines];
-  return new Set(withProxies.map(({ namespace }) => namespace));
+  const namespaces = new Set(withProxies.map(({ namespace }) => namespace));
+  return tieProblems(new Map(Array.from(namespaces, (namespace) => [namespace, resolve(namespace)])));
 }
 
 /** The holds that Krispr and the mover follow, by namespace. */

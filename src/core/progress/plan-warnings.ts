@@ -1,16 +1,10 @@
 // Warnings about the revisions that rollouts.yml gives the namespaces of one cluster.
 import { remutateAfterMs } from '../rollout/fleet/index.ts';
 import { labelledRevision, resolveTag, workloadKey } from '../rollout/inventory/index.ts';
-import {
-  hiddenDefault,
-  lostPodWarnings,
-  tieProblems,
-  unassignedWarnings,
-  unservedWarnings,
-} from '../rollout/plan/index.ts';
+import { hiddenDefault, lostPodWarnings, unassignedWarnings, unservedWarnings } from '../rollout/plan/index.ts';
 import type { Problem } from '../std/errors.ts';
 import { listNames } from '../std/list-names.ts';
-import { type ClusterState, effectiveHolds, inCluster, namespacesWithProxies, resolverOf } from './cluster-state.ts';
+import { type ClusterState, effectiveHolds, inCluster, resolverOf, tiesOf } from './cluster-state.ts';
 import { failureRemedy } from './mover-state.ts';
 
 /** The warnings of `plan` about the revisions of rollouts.yml: objects that lose pods with them, and those that are not installed. */
@@ -25,7 +19,7 @@ export function planWarnings(cluster: ClusterState): readonly Problem[] {
   const following = new Map(withProxies.map(({ namespace }) => [namespace, resolve(namespace)]));
   const assignments = workloads.map(({ namespace }) => resolve(namespace));
   const problems = [
-    ...tieProblems(new Map(Array.from(namespacesWithProxies(cluster), (namespace) => [namespace, resolve(namespace)]))),
+    ...tiesOf(cluster, resolve),
     ...lostPodWarnings(workloads, resolve),
     ...unservedWarnings({ following, revisions }),
     ...hiddenDefault(assignments, resolveTag('default', revisions), cluster.fleet),

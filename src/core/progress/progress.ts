@@ -4,7 +4,7 @@ import { compareRevisions } from '../rollout/spec/index.ts';
 import { withoutUndefined } from '../std/json.ts';
 import { compareCodePoints } from '../std/order.ts';
 import { formatRfc3339 } from '../std/rfc3339.ts';
-import { type ClusterState, moverCondition, namespacesWithProxies, resolverOf } from './cluster-state.ts';
+import { type ClusterState, moverCondition, tiesOf } from './cluster-state.ts';
 import { expectedMoves, promisedByMs, waveFinder } from './dates.ts';
 import { withReportedMachines } from './reported-machines.ts';
 import type { Progress, Remaining, Share } from './schema.ts';
@@ -23,13 +23,14 @@ export interface ProgressInput {
 
 export function progressOf(input: ProgressInput): Progress {
   const { unreachable } = input;
-  const found = input.clusters.map((cluster) => examine(withReportedMachines(cluster, input.nowMs), input));
+  const clusters = input.clusters.map((cluster) => withReportedMachines(cluster, input.nowMs));
+  const found = clusters.map((cluster) => examine(cluster, input));
   const all = found.flatMap(({ workloads }) => workloads);
   const stragglers = found.flatMap((each) => each.stragglers);
   const { doneBy, remaining } = withPromisedDates(found);
   const expectedBy = dateOf(latest(found.map(({ expectedMs }) => expectedMs)));
   const isLate = stragglers.length > 0 || remaining.some((each) => missesDate(each, doneBy));
-  const known = remaining.length === 0 ? endState(input) : 'on-time';
+  const known = remaining.length === 0 ? endState(clusters, input.nowMs) : 'on-time';
   return {
     version: 1,
     state: isLate ? 'late' : unreachable.length > 0 ? 'unknown' : known,
@@ -45,18 +46,8 @@ export function progressOf(input: ProgressInput): Progress {
   };
 }
 
-function endState({ clusters, nowMs }: ProgressInput): Progress['state'] {
-  return clusters.some((each) => hasUnreadMachines(each, nowMs) || hasTie(withReportedMachines(each, nowMs)))
-    ? 'unknown'
-    : 'finished';
-}
-
-/** If two patterns tie for a namespace, it has no revision, and its proxies are not counted. */
-function hasTie(cluster: ClusterState): boolean {
-  const resolve = resolverOf(cluster);
-  return namespacesWithProxies(cluster)
-    .values()
-    .some((namespace) => resolve(namespace).kind === 'tie');
+function endState(clusters: readonly ClusterState[], nowMs: number): Progress['state'] {
+  return clusters.some((each) => hasUnreadMachines(each, nowMs) || tiesOf(each).length > 0) ? 'unknown' : 'finished';
 }
 
 /**

@@ -18,7 +18,7 @@ interface Frame {
   readonly node: number;
   readonly flow: boolean;
   readonly map: boolean;
-  /** False also for a mapping of one pair in a flow sequence: `[a: b]`. */
+  /** In `[a: b]`, the mapping has flow style, but no brackets of its own. */
   readonly hasBrackets: boolean;
   children: number;
 }

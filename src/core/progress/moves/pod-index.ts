@@ -105,7 +105,7 @@ function sharedMetadata(metadata: IndexedObject['metadata'], revision: string): 
   };
 }
 
-/** The record of a replacement can have any length. Without it, the mover would not finish the replacement. */
+/** Keeps the two fields that the schedule reads. `pick` would drop a long record, and the mover would not finish that replacement. */
 function shortRecord(text: string): string {
   const record = parseObject(text) ?? {};
   const [deployment, to] = ['deployment', 'to'].map((key) => textAt(record, key)?.slice(0, longest));

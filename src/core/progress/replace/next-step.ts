@@ -96,7 +96,7 @@ function awaitReplacement(observed: Remaining, record: Replacement, nowMs: numbe
 /** The usual limit for the difference between the clocks of the mover and the API server. */
 const skewMs = 30_000;
 
-/** The pods created since the replacement began. That of the previous replacement may be only seconds older, and must not count. */
+/** The pods created since the replacement began. The new pod of the previous replacement may be only seconds older, and must not count. */
 function newPodsOf({ set, replicas }: Remaining, { since, newest }: Replacement): readonly Pod[] {
   if (set === undefined || replicas === undefined) return [];
   const earliestMs = newest?.createdMs ?? (parseRfc3339(since) ?? 0) - skewMs;

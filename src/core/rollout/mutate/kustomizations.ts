@@ -28,7 +28,7 @@ export interface Kustomization {
   /** The paths of the files and folders that it renders. */
   readonly resources: readonly string[];
   readonly patches: readonly TargetedPatch[];
-  /** The paths of the patches that name their object themselves. */
+  /** The paths of the patches without a `target`. Kustomize matches them by their kind and name. */
   readonly untargetedPatches: readonly string[];
 }
 

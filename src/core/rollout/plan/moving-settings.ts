@@ -16,13 +16,13 @@ export function movingSettings(from: Fleet | undefined, to: Fleet, nowMs: number
 
 /** The settings that have kept pods waiting, and no longer do. */
 function moverKeys(from: FleetMover, to: FleetMover, nowMs: number): readonly string[] {
-  const allows = (mover: FleetMover, key: 'freezes' | 'windows'): boolean =>
-    mayBeginUpdates({ freezes: [], windows: [], [key]: mover[key] }, nowMs);
-  const opens = (key: 'freezes' | 'windows'): boolean => allows(to, key) && !allows(from, key);
-  const hasNewWay = to.ways.some((way) => !from.ways.includes(way));
-  return [...(['freezes', 'windows'] as const).filter(opens), ...(hasNewWay ? ['ways'] : [])].map(
-    (key) => `mover.${key}`,
-  );
+  const isFrozen = ({ freezes }: FleetMover): boolean => !mayBeginUpdates({ freezes, windows: [] }, nowMs);
+  const isInWindow = ({ windows }: FleetMover): boolean => mayBeginUpdates({ freezes: [], windows }, nowMs);
+  return [
+    ...(isFrozen(from) && !isFrozen(to) ? ['mover.freezes'] : []),
+    ...(!isInWindow(from) && isInWindow(to) ? ['mover.windows'] : []),
+    ...(to.ways.some((way) => !from.ways.includes(way)) ? ['mover.ways'] : []),
+  ];
 }
 
 /** Whether a pattern with `label` is new, or an exception from one is gone. */
