@@ -104,6 +104,18 @@ for (const [state, expected] of [
     assert.deepEqual([status, stdout], [0, expected]);
   });
 
+for (const [env, calls] of [
+  [{}, 3],
+  [{ ISTIO_CUSTOM_IP_TABLES: 'true' }, 0],
+] as const)
+  test(`with ${JSON.stringify(env)}, fairway-agent.service changes the interception rules ${calls} times`, () => {
+    const unit = readFileSync('deploy/vm/fairway-agent.service', 'utf8').replaceAll('$$', () => '$');
+    const commands = unit.match(/(?<=^Exec\w+=\+).*istio-iptables.*/gm) ?? [];
+    const local = commands.join('\n').replaceAll('/usr/local/bin/pilot-agent', 'echo');
+    const { status, stdout } = spawnSync('/bin/sh', ['-ec', local], { env, encoding: 'utf8' });
+    assert.deepEqual([status, stdout.match(/istio-iptables/g)?.length ?? 0], [0, calls]);
+  });
+
 for (const unit of ['mxagent', 'fairway-agent'])
   test(`${unit}.service resolves names without nscd, whose queries are intercepted`, () => {
     assert.match(
