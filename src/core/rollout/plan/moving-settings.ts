@@ -10,6 +10,7 @@ export function movingSettings(from: Fleet | undefined, to: Fleet, nowMs: number
     ...moverKeys(from.mover, to.mover, nowMs),
     // The pace also limits remutateAfter, and has its own key.
     ...(relabelsSooner({ ...from, mover: to.mover }, to) ? ['remutateAfter'] : []),
+    ...[...retired(to).difference(retired(from))].map((name) => `revisions.${name}.retired`),
   ];
   return keys.length === 0 ? undefined : keys.toSorted();
 }
@@ -21,9 +22,23 @@ function moverKeys(from: FleetMover, to: FleetMover, nowMs: number): readonly st
   return [
     ...(isFrozen(from) && !isFrozen(to) ? ['mover.freezes'] : []),
     ...(!isInWindow(from) && isInWindow(to) ? ['mover.windows'] : []),
+    ...(to.machines.stopAfterFailures > from.machines.stopAfterFailures ? ['mover.machines.stopAfterFailures'] : []),
+    ...(mayAllowMore(from.machines.maxUnavailable, to.machines.maxUnavailable)
+      ? ['mover.machines.maxUnavailable']
+      : []),
     ...(to.machines.spreadMs < from.machines.spreadMs ? ['mover.machines.spread'] : []),
     ...(to.pace !== 'off' && to.ways.some((way) => !from.ways.includes(way)) ? ['mover.ways'] : []),
   ];
+}
+
+/** A number and a percentage cannot be compared without the size of the group. */
+function mayAllowMore(from: number | string, to: number | string): boolean {
+  return typeof from !== typeof to || Number.parseFloat(`${to}`) > Number.parseFloat(`${from}`);
+}
+
+/** Admission replaces the labels of these revisions at once. */
+function retired({ revisions }: Fleet): ReadonlySet<string> {
+  return new Set([...(revisions?.values() ?? [])].filter((each) => each.retired).map(({ name }) => name));
 }
 
 /** Whether a pattern with `label` is new, or an exception from one is gone. */
