@@ -73,14 +73,14 @@ interface State {
 }
 
 async function writeChanges(state: State, options: TableOptions): Promise<void> {
+  const { changedMs } = state;
+  state.changedMs = undefined;
   if (!options.elector.isLeader()) {
     state.writtenVersion = undefined;
     return options.metrics.policyTables.set(0);
   }
   const version = options.version();
   if (version === state.writtenVersion) return;
-  const { changedMs } = state;
-  state.changedMs = undefined;
   try {
     state.writtenVersion = (await writeMissing(options, changedMs)) ? version : undefined;
   } catch (error) {
