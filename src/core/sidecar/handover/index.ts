@@ -116,7 +116,7 @@ export {
   restoringPatch,
   rollOutPolicy,
 } from './publication.ts';
-export { readinessChangedMs, recoveryMs, replicaRefusal, trialMs } from './readiness.ts';
+export { probeDelayMs, readinessChangedMs, recoveryMs, replicaRefusal, trialMs } from './readiness.ts';
 export {
   addressKey,
   type Destination,

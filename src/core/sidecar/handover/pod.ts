@@ -84,13 +84,15 @@ export interface Container {
   readonly restartPolicyRules?: readonly { readonly action?: string }[];
   readonly imagePullPolicy?: string;
   readonly securityContext?: object;
-  readonly startupProbe?: { readonly periodSeconds?: number };
+  readonly startupProbe?: Probe;
   readonly readinessProbe?: Probe;
   readonly livenessProbe?: Probe;
 }
 
 type Probe = Readonly<
-  Partial<Record<'periodSeconds' | 'timeoutSeconds' | 'successThreshold' | 'failureThreshold', number>>
+  Partial<
+    Record<'initialDelaySeconds' | 'periodSeconds' | 'timeoutSeconds' | 'successThreshold' | 'failureThreshold', number>
+  >
 > & {
   readonly exec?: { readonly command?: readonly string[] };
 };
