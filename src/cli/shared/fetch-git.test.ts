@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -20,4 +22,19 @@ test('a link without a target is an error, but a missing file in a linked folder
   assert.deepEqual([await read('linked/file'), await read('linked/missing')], ['text', undefined]);
   for (const path of ['broken', 'real/broken', 'linked/broken'])
     await assert.rejects(read(path), /is a link to no file/);
+  for (const path of ['real', 'linked']) await assert.rejects(read(path), /is a folder/);
+});
+
+test('the time-out also ends the helper for SSH', async (t) => {
+  const server = createServer().listen(0, '127.0.0.1');
+  t.after(() => server.close());
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const helper = `"${process.execPath}" -e "net.connect(${port}, '127.0.0.1')"; :`;
+  const env = { PATH: process.env['PATH'] ?? '', GIT_SSH_COMMAND: helper, GIT_SSH_VARIANT: 'simple' };
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const listing = gitIn({ cwd: tmpdir(), env })(['ls-remote', 'git@silent.test:fleet']);
+  const [socket] = (await once(server, 'connection')) as [Socket];
+  t.mock.timers.tick(60_000);
+  await Promise.all([assert.rejects(listing, { killed: true }), once(socket.resume(), 'close')]);
 });

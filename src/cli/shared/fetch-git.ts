@@ -1,9 +1,10 @@
 // Fetches one commit of a Git repository with the user's `git`, so that its credentials and proxies work, and reads files from it.
-import { execFile } from 'node:child_process';
+import { type ChildProcess, execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { constants, tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
 import { promisify } from 'node:util';
+import { childrenOf, signalProcess } from '../../adapters/process-runtime/children.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { withoutCredentials } from '../../core/std/without-credentials.ts';
 import type { GitPlace } from './config-place.ts';
@@ -13,8 +14,6 @@ import type { ReadFile } from './read-rollouts.ts';
 
 const run = promisify(execFile);
 const timeoutMs = 60_000;
-/** The time-out ends only `git`. Without these, its helper for HTTP would stay as long as a silent server keeps the connection. */
-const idleFlags = ['-c', 'http.lowSpeedLimit=1', '-c', `http.lowSpeedTime=${timeoutMs / 1000}`];
 const maxBytes = 64 * 2 ** 20;
 
 /** Calls `use` with a reader of the files in the folder. @throws TransientError if the commit cannot be fetched, UsageError without git */
@@ -23,7 +22,7 @@ export async function withGitFiles<T>(place: GitPlace, io: Io, use: (read: ReadF
   const git = gitIn({ ...io, env: { ...io.env, GIT_WORK_TREE: undefined } }, `--git-dir=${copy}`);
   try {
     await git(['init', '--quiet', '--bare']);
-    await git([...idleFlags, 'fetch', '--quiet', '--depth=1', '--no-tags', '--', place.repository, place.ref]);
+    await git(['fetch', '--quiet', '--depth=1', '--no-tags', '--', place.repository, place.ref]);
     return await use(async (name) => {
       const object = `FETCH_HEAD:${posix.join(place.folder, name)}`;
       const text = await readBlob(git, object);
@@ -42,13 +41,23 @@ export type Git = (args: readonly string[], input?: string) => Promise<string>;
 export function gitIn({ env, cwd }: Pick<Io, 'env' | 'cwd'>, ...flags: readonly string[]): Git {
   // Without a terminal, a question for a password would wait forever.
   const quiet = { ...env, GIT_TERMINAL_PROMPT: '0' };
-  const options = { cwd, env: quiet, timeout: timeoutMs, maxBuffer: maxBytes, encoding: 'utf8' } as const;
+  const options = { cwd, env: quiet, maxBuffer: maxBytes, encoding: 'utf8' } as const;
   return async (args, input) => {
     const running = run('git', [...safeFlags, ...flags, ...args], options);
     // If Git ends before it reads, its exit code is the error.
     running.child.stdin?.on('error', () => {}).end(input);
-    return (await running).stdout;
+    const timer = setTimeout(() => killWithHelpers(running.child), timeoutMs);
+    return (await running.finally(() => clearTimeout(timer))).stdout;
   };
+}
+
+/** Git's helpers for HTTP and SSH would stay as long as a silent server keeps the connection. They cannot have a process group: SSH needs the terminal. */
+function killWithHelpers(git: ChildProcess): void {
+  const below = (pid: number): readonly number[] => childrenOf(pid).flatMap((child) => [child, ...below(child)]);
+  const helpers = git.pid === undefined || process.platform !== 'linux' ? [] : below(git.pid);
+  git.kill();
+  for (const pid of helpers) signalProcess(pid, constants.signals.SIGKILL);
+  for (const output of [git.stdout, git.stderr]) output?.destroy();
 }
 
 /** Reads `REVISION:PATH`, and follows links. Undefined if there is no such file. */
@@ -57,6 +66,7 @@ export async function readBlob(git: Git, object: string): Promise<string | undef
   const isBroken = /^(?:dangling|notdir) /.test(answer) && (await hasEntry(git, object));
   if (isBroken || /^(?:symlink|loop) /.test(answer))
     throw new UsageError(`${object} is a link to no file of the repository`, { hint: 'commit the file itself' });
+  if (/^\w+ tree /.test(answer)) throw new UsageError(`${object} is a folder`, { hint: 'commit a file in its place' });
   return /^\w+ blob \d+\n(.*)\n$/s.exec(answer)?.[1];
 }
 
