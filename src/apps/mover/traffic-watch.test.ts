@@ -28,6 +28,7 @@ for (const [what, config, expected] of [
 
 const host = (active: number, total: number) =>
   `${cluster}::10.0.0.1:8080::rq_active::${active}\n${cluster}::10.0.0.1:8080::rq_total::${total}\n`;
+const inbound = host(1, 5).replaceAll(cluster, 'inbound|8080||');
 const connected = 'server.total_connections: 1\n';
 const counted = (name: string, active: number) => `${connected}http.${name}.downstream_rq_active: ${active}\n`;
 
@@ -39,6 +40,7 @@ function filtered(stats: string, path: string): string {
 for (const [what, lists, stats, expected] of [
   ['a long request to a removed endpoint', [host(1, 5), host(1, 5), '', host(0, 0)], connected, 1],
   ['a long request to an endpoint that counts from zero', [host(1, 5), host(1, 5), host(0, 1)], connected, 1],
+  ['a long request to a changed inbound cluster', [inbound, inbound, ''], connected, 1],
   ['a request that has ended before the removal', [host(1, 5), host(1, 5), host(0, 5), ''], connected, 0],
   ['short requests before the removal', [host(1, 5), host(1, 9), ''], connected, 0],
   ['such a request, without connections', [host(1, 5), host(1, 5), ''], 'server.total_connections: 0\n', 0],

@@ -94,7 +94,7 @@ export function uncountedRequests(pod: Pod, namespace: string): readonly Problem
       severity: 'warning',
       path: namespace,
       message:
-        "proxies do not count both their clients' requests and their buffers, so a move can cut a long request to a pod that has just moved, or a very slow download or upload",
+        "proxies do not count both their clients' requests and their buffers, so a move can cut a long request whose endpoint or configuration changes, or a very slow download or upload",
       hint: `add ${JSON.stringify(requestMatcher)} to meshConfig.defaultConfig.proxyStatsMatcher; it applies to new pods`,
     },
   ];

@@ -1,5 +1,6 @@
 // Requests to endpoints that Envoy no longer lists. Istio up to 1.30 removes the endpoint of a pod that is not ready, as each pod is for a
 // moment during its own move. Envoy keeps the requests, and counts from zero when the endpoint comes back.
+// The same happens to all endpoints of a cluster that istiod changes, also to the pod's own application.
 import type { Traffic } from './envoy-facts.ts';
 
 export interface Unlisted {
@@ -15,7 +16,7 @@ export function trackUnlisted({ hosts }: Traffic, before: Unlisted | undefined):
   let count = before?.count ?? 0;
   for (const [key, requests] of before?.lasting ?? []) if (begunSince(key) < 0) count += requests;
   const lasting = [...hosts]
-    .filter(([key]) => key.startsWith('outbound|') && begunSince(key) >= 0)
+    .filter(([key]) => begunSince(key) >= 0)
     .map(([key, { rq_active: active }]) => [key, active - begunSince(key)] as const)
     .filter(([, requests]) => requests > 0);
   return { hosts, lasting: new Map(lasting), count };
