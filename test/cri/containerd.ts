@@ -20,14 +20,23 @@ export function ctr(...args: readonly string[]): string {
   return execFileSync(process.execPath, [rig, 'ctr', ...args], { encoding: 'utf8' });
 }
 
-/** Listens on a second socket that leads to containerd. After `cut`, its clients see a runtime that has crashed. */
-export async function startRelay(): Promise<{ readonly path: string; cut(): void }> {
+/**
+ * Listens on a second socket that leads to containerd. After `cut`, its clients see a runtime that has crashed.
+ * @param unanswered the first request with this text is performed, but its client loses the connection
+ */
+export async function startRelay(unanswered?: string): Promise<{ readonly path: string; cut(): void }> {
   const path = join(layout.run, 'relay.sock');
   const sockets: Socket[] = [];
+  let wanted = unanswered;
   const server = createServer((client) => {
     const upstream = connect(layout.containerdSocket);
     sockets.push(client, upstream);
-    client.pipe(upstream).pipe(client);
+    client.pipe(upstream, { end: false }).pipe(client);
+    client.on('data', (chunk) => {
+      if (wanted === undefined || !chunk.includes(wanted)) return;
+      wanted = undefined;
+      client.destroy();
+    });
   });
   await once(server.listen(path), 'listening');
   const cut = () => {

@@ -110,6 +110,17 @@ test('a run that has lost its runtime ends at the second Ctrl-C, and says how to
   run.remove();
 });
 
+test('a sandbox whose creation got no answer does not block the next attempt', async () => {
+  const relay = await startRelay('_unanswered_');
+  const pod = podOf('unanswered', 'exit 0', { restartPolicy: 'Never' });
+  const run = runPods(pod, ['--runtime', 'cri', '--endpoint', `unix://${relay.path}`]);
+  assert.equal(await run.ended, 0, run.stderr());
+  assert.match(run.stdout() + run.stderr(), /FailedCreatePodSandBox/);
+  assertNoContainers();
+  relay.cut();
+  run.remove();
+});
+
 test('--clean removes the sandbox of a killed run, and keeps that of a running one', async () => {
   const lost = runPods(podOf('lost', serverScript), flags);
   const alive = runPods(podOf('alive', serverScript), flags);

@@ -26,7 +26,7 @@ import { ensureImage, readImageUser } from './images.ts';
 import { LogFollower } from './log-follower.ts';
 import type { ContainerEnd, Relist } from './relist.ts';
 import { resourcesOf } from './resources.ts';
-import { removeSandbox } from './sandboxes.ts';
+import { removeSandbox, removeUnknown } from './sandboxes.ts';
 
 export interface CriPodOptions {
   readonly client: CriClient;
@@ -162,6 +162,11 @@ export class CriPod implements PodRuntime {
     const { call, sandbox } = effect;
     mkdirSync(logFolder, { recursive: true });
     const config = this.#sandboxConfig(effect.attempt);
+    await removeUnknown(
+      client,
+      config.labels ?? {},
+      [...this.#sandboxes.values()].map(({ id }) => id),
+    );
     const { podSandboxId } = await client.call(service.runPodSandbox, { config });
     const { status } = await client.call(service.podSandboxStatus, { podSandboxId });
     const ip = this.#pod.hostNetwork ? hostIP : (status?.network?.ip ?? '');

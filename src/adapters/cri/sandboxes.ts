@@ -30,9 +30,17 @@ export async function removeLeftovers(client: CriClient): Promise<Cleaned> {
 
 /** Removes all sandboxes of one run, including those without a pod object. */
 export async function removeAllOf(client: CriClient, run: string): Promise<void> {
-  const filter = { labelSelector: labelsOf(run) };
-  const { items } = await client.call(RuntimeService.method.listPodSandbox, { filter });
-  await Promise.all(items.map(({ id }) => removeSandbox(client, id)));
+  await removeUnknown(client, labelsOf(run), []);
+}
+
+/** Removes the sandboxes with these labels, except the known ones. A creation that seemed to fail can leave one, which blocks its name. */
+export async function removeUnknown(
+  client: CriClient,
+  labelSelector: Readonly<Record<string, string>>,
+  known: readonly string[],
+): Promise<void> {
+  const { items } = await client.call(RuntimeService.method.listPodSandbox, { filter: { labelSelector } });
+  await Promise.all(items.filter(({ id }) => !known.includes(id)).map(({ id }) => removeSandbox(client, id)));
 }
 
 /**
