@@ -29,6 +29,8 @@ interface Reading<T extends Table> {
   readonly values: Values<T>;
   /** Arguments that are neither flags nor values of flags. */
   readonly words: readonly string[];
+  /** The names of flags that the table does not have. */
+  readonly unknown: readonly string[];
   /** Flags with an invalid value. */
   readonly errors: readonly string[];
   /** Environment variables with an invalid value. The default is used instead, as in Istio's agent. */
@@ -46,7 +48,9 @@ export function readTable<T extends Table>(table: T, args: readonly string[], en
     const fromEnv = readVariable(setting, env, warnings);
     return [name, fromFlag ?? fromEnv ?? setting.parse(setting.unset)] as const;
   });
-  return { values: Object.fromEntries(values) as Values<T>, words, errors, warnings };
+  const known = new Set(Object.values(table).flatMap(({ flag, short }) => [flag, short]));
+  const unknown = [...flags.keys()].filter((name) => !known.has(name));
+  return { values: Object.fromEntries(values) as Values<T>, words, unknown, errors, warnings };
 }
 
 function readFlag({ flag, short, unit, parse }: Setting<unknown>, flags: Split['flags'], errors: string[]): unknown {

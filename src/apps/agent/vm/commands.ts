@@ -4,66 +4,19 @@ import type { ArtifactSource } from '../../../ports/artifacts.ts';
 import type { Host } from '../../../ports/host.ts';
 import { logTo } from '../log.ts';
 import type { Context } from '../part.ts';
-import { readTable, tableHelp, type Values } from '../settings/table.ts';
-import { bool, choice, duration, text } from '../settings/values.ts';
+import { readTable, tableHelp } from '../settings/table.ts';
 import type { Env } from '../sources.ts';
 import { Daemon } from './daemon.ts';
 import { logHungEnvoy } from './hung-envoy.ts';
 import type { Folders } from './layout.ts';
 import { findRunning } from './running.ts';
+import { type Settings, table } from './settings.ts';
 import { readDiskError, readPin, readState, writePin } from './state-file.ts';
 import { stopMachine } from './stop-machine.ts';
 import { notifySystemd } from './systemd.ts';
-import { tagReader, tagSources } from './tag.ts';
+import { tagReader } from './tag.ts';
 import { tryVersion } from './trial.ts';
 import { localVersions, type StoreSettings } from './versions.ts';
-
-const table = {
-  stateFolder: text('/var/lib/mxagent', {
-    flag: 'state-folder',
-    env: 'MXAGENT_STATE_FOLDER',
-    doc: 'folder of the state and of `versions/REVISION`',
-  }),
-  runFolder: text('/run/mxagent', {
-    flag: 'run-folder',
-    env: 'MXAGENT_RUN_FOLDER',
-    doc: 'folder in memory for the files of running proxies',
-  }),
-  store: text('', {
-    flag: 'store',
-    env: 'MXAGENT_STORE',
-    doc: 'HTTP address or folder of the artifacts; empty: another program fills `versions/REVISION`',
-  }),
-  storeRoot: text('/etc/mxagent/root.json', {
-    flag: 'store-root',
-    env: 'MXAGENT_STORE_ROOT',
-    doc: 'the `root.json` of the store, from `fairway artifact init`',
-  }),
-  tagFile: text('/etc/mxagent/revision', {
-    flag: 'tag-file',
-    env: 'MXAGENT_TAG_FILE',
-    doc: 'file with the revision that this machine should run',
-  }),
-  tagSource: choice(
-    'file',
-    {
-      flag: 'tag-source',
-      env: 'MXAGENT_TAG_SOURCE',
-      doc: "where the machine's revision comes from: `file`, an `ec2` tag in the instance's metadata, or a `gce` attribute",
-    },
-    tagSources,
-  ),
-  tagKey: text('mesh-revision', {
-    flag: 'tag-key',
-    env: 'MXAGENT_TAG_KEY',
-    doc: 'key of the tag or attribute',
-  }),
-  tagEveryMs: duration('5s', { flag: 'tag-every', env: 'MXAGENT_TAG_EVERY', doc: 'time between two reads of the tag' }),
-  caAddress: text('', { env: 'CA_ADDR', doc: 'HOST:PORT of a CA that the trial of a new proxy may reach' }),
-  logAsJson: bool('false', { flag: 'log_as_json', doc: 'log JSON objects, one per line, instead of text' }),
-};
-
-type Settings = Values<typeof table>;
 
 export interface Invocation {
   readonly args: readonly string[];
@@ -105,20 +58,30 @@ const commands: Readonly<Record<string, (call: Call) => Promise<number> | number
 
 /** Runs one command and returns its exit code. */
 export async function runMxagent({ args, env, host, ...program }: Invocation): Promise<number> {
-  const { values: settings, words, errors, warnings } = readTable(table, args, env);
+  const { values: settings, words, unknown, errors, warnings } = readTable(table, args, env);
   const [name = 'help', revision = ''] = words;
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
-  const problem = ['pin', 'try'].includes(name) ? revisionNameProblem(revision)?.message : undefined;
-  for (const error of [...errors, ...(problem === undefined ? [] : [problem])]) host.printError(`error: ${error}`);
-  if (problem !== undefined || errors.length > 0) return usageError;
-  if (command === undefined || args.includes('--help')) {
+  if (command === undefined || unknown.includes('help') || unknown.includes('h')) {
     host.print(`${usage}\n${tableHelp(table)}`);
     return name === 'help' || command !== undefined ? 0 : usageError;
   }
+  const problems = [...errors, ...argumentProblems(words, unknown)];
+  for (const problem of problems) host.printError(`error: ${problem}`);
+  if (problems.length > 0) return usageError;
   for (const warning of warnings) host.printError(`warning: ${warning}`);
   const folders = { state: settings.stateFolder, run: settings.runFolder };
   const log = logTo(host, { json: settings.logAsJson, level: 'info' });
   return command({ settings, folders, revision, env, context: { host, log }, ...program });
+}
+
+function argumentProblems([name = '', ...rest]: readonly string[], unknownFlags: readonly string[]): readonly string[] {
+  const count = ['pin', 'try'].includes(name) ? 1 : 0;
+  const problem = count === 1 ? revisionNameProblem(rest[0] ?? '') : undefined;
+  return [
+    ...unknownFlags.map((flag) => `unknown flag --${flag}; see \`mxagent --help\``),
+    ...rest.slice(count).map((word) => `unexpected argument ${word}; see \`mxagent --help\``),
+    ...(problem === undefined ? [] : [problem.message]),
+  ];
 }
 
 async function run({ settings, folders, env, self, openStore, context }: Call): Promise<number> {

@@ -80,6 +80,22 @@ test('a daemon starts if another process has the PID of the last one', async () 
   assert.equal(fake.written.get('/run/mxagent/daemon.pid'), '42\n7\n');
 });
 
+for (const [line, code] of [
+  ['unpin -h', 0],
+  ['pin --help', 0],
+  ['unpin --dry-run', 2],
+  ['stop --dry-run', 2],
+  ['pin 1-26-0 extra', 2],
+] as const)
+  test(`mxagent ${line} exits with ${code} and changes nothing`, async () => {
+    const { fake, start } = machine({});
+    const status = () => start({}, 'status').then(() => fake.lines.at(-1));
+    await start({}, 'pin', '1-24-5');
+    const before = await status();
+    assert.match(before ?? '', /"pin": "1-24-5"/);
+    assert.deepEqual([await start({}, ...line.split(' ')), await status(), fake.spawned], [code, before, []]);
+  });
+
 test('try changes nothing outside the namespaces of a trial', async () => {
   const { fake, start } = machine({});
   assert.equal(await start({}, 'try', '1-26-0'), 2);
