@@ -106,14 +106,6 @@ test('the bridge stays if the restarted proxy is draining, and the next call res
 const isNew = (image: string | undefined): boolean => image === 'proxyv2:new';
 const applications: readonly (readonly [what: string, faults: Faults, expected: string])[] = [
   ['gets ready slowly', { isUnready: (nowMs, image) => isNew(image) && nowMs < 60_000 }, 'done new'],
-  [
-    'waits for a late probe of the proxy',
-    {
-      proxy: { readinessProbe: { initialDelaySeconds: 120 } },
-      isUnready: (nowMs, image) => isNew(image) && nowMs < 150_000,
-    },
-    'done new',
-  ],
   ['is not ready with the restarted proxy', { isUnready: (_, image) => isNew(image) }, 'stopped new'],
   ['is not ready as soon as the bridge runs', { isUnready: (nowMs) => nowMs > 2000 }, 'failed undefined'],
   [

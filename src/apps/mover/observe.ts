@@ -6,6 +6,7 @@ import {
   type Container,
   type ContainerStatus,
   controlPlaneOf,
+  countsRequests,
   type Destination,
   type EnvoyFacts,
   envoyQuery,
@@ -95,7 +96,9 @@ export class Observer {
     const isDraining = envoy?.isDraining === true;
     // If the pod's own proxy hangs, the move must still restart it when the bridge dies.
     const mayGuess = name === proxyName || silentMs === undefined;
-    const traffic = isOpen ? { active: 0, quietMs: 0 } : await this.#traffic.read(name, mayGuess, lingerMsOf(pod));
+    const traffic = isOpen
+      ? { active: 0, quietMs: 0 }
+      : await this.#traffic.read(name, mayGuess, lingerMsOf(pod), countsRequests(pod));
     const address = envoy?.controlPlane ?? this.#destination.address;
     const isNew = image === this.#destination.image && address === this.#destination.address;
     const state = { isReady, isServing: isReady || hasRejected, hasRejected, isOpen, wasSlow, isDraining, silentMs };

@@ -1,11 +1,5 @@
 // Watches whether pods stay ready with their new proxy.
-import {
-  type HandoverFacts,
-  isPodReady,
-  type Pod,
-  probeDelayMs,
-  recoveryMs,
-} from '../../core/sidecar/handover/index.ts';
+import { type HandoverFacts, isPodReady, type Pod, recoveryMs } from '../../core/sidecar/handover/index.ts';
 import type { MoveContext, PodMove } from './move-context.ts';
 
 /** A pod that gets unready this often while only the bridge serves would sooner or later pass its trial by chance. */
@@ -44,14 +38,13 @@ export class Readiness {
     this.#missingSinceMs = isMissing ? (this.#missingSinceMs ?? nowMs()) : undefined;
     const missingMs = nowMs() - (this.#missingSinceMs ?? nowMs());
     // Each restart makes the pod unready for a moment.
-    const expectedMs = recoveryMs(pod) + (own.isNew ? probeDelayMs(pod) : 0);
-    const isLate = own.isNew && missingMs > expectedMs + readyReportMs;
+    const isLate = own.isNew && missingMs > recoveryMs(pod) + readyReportMs;
     // A Job's pod is also not ready when its application has succeeded.
     this.#isFailing = isMissing && (isOnBridge || isLate) && pod.spec.restartPolicy !== 'Never';
     if (this.#isFailing) proven.forgetTrial(pod, this.#move);
     if (!isMissing) return undefined;
     if (isOnBridge && this.#lapses >= mostLapses) return 'lost';
-    if (missingMs < policy.startMs + expectedMs) return 'missing';
+    if (missingMs < policy.startMs + recoveryMs(pod)) return 'missing';
     return isRescue ? undefined : 'lost';
   }
 }

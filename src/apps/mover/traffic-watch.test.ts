@@ -37,14 +37,15 @@ function filtered(stats: string, path: string): string {
   return stats.replace(/^(.*): .*\n/gm, (line, name: string) => (filter.test(name) ? line : ''));
 }
 
-for (const [what, lists, stats, expected] of [
+for (const [what, lists, stats, expected, isCounting] of [
   ['a long request to a removed endpoint', [host(1, 5), host(1, 5), '', host(0, 0)], connected, 1],
   ['a long request to an endpoint that counts from zero', [host(1, 5), host(1, 5), host(0, 1)], connected, 1],
   ['a long request to a changed inbound cluster', [inbound, inbound, ''], connected, 1],
   ['a request that has ended before the removal', [host(1, 5), host(1, 5), host(0, 5), ''], connected, 0],
   ['short requests before the removal', [host(1, 5), host(1, 9), ''], connected, 0],
   ['such a request, without connections', [host(1, 5), host(1, 5), ''], 'server.total_connections: 0\n', 0],
-  ['such a request, whose end the proxy has counted', [host(1, 5), host(1, 5), ''], counted('outbound_80', 0), 0],
+  ['such a request, whose end the proxy has counted', [host(1, 5), host(1, 5), ''], counted('outbound_80', 0), 0, true],
+  ['such a request, beside the statistics of another listener', [inbound, inbound, ''], counted('outbound_80', 0), 1],
   ['a request that only its client shows', [''], counted('outbound_80', 1), 1],
   [
     'a response in the buffer of a connection',
@@ -62,7 +63,7 @@ for (const [what, lists, stats, expected] of [
       () => 0,
     );
     let last: number | undefined;
-    for (list of lists) last = (await watch.read('istio-proxy', true)).active;
+    for (list of lists) last = (await watch.read('istio-proxy', true, 0, isCounting)).active;
     assert.equal(last, expected);
   });
 

@@ -61,12 +61,13 @@ export class TrafficWatch {
   /**
    * @param mayGuess if Envoy does not answer, assume that it has connections, instead of throwing
    * @param lingerMs a proxy with connections counts as sending for this time after its last request
+   * @param isCounting whether the proxy counts the requests of all its clients
    */
-  async read(name: string, mayGuess: boolean, lingerMs = 0): Promise<TrafficFacts> {
+  async read(name: string, mayGuess: boolean, lingerMs = 0, isCounting = false): Promise<TrafficFacts> {
     const beganMs = this.#nowMs();
     if (beganMs < (this.#againMs.get(name) ?? 0)) return unknownTraffic;
     try {
-      const facts = await this.#readTraffic(name);
+      const facts = await this.#readTraffic(name, isCounting);
       return this.#isLingering(name, facts, lingerMs) ? { ...facts, isSending: true } : facts;
     } catch (error) {
       if (error instanceof TransientError && mayGuess) return unknownTraffic;
@@ -77,7 +78,7 @@ export class TrafficWatch {
     }
   }
 
-  async #readTraffic(name: string): Promise<TrafficFacts> {
+  async #readTraffic(name: string, isCounting: boolean): Promise<TrafficFacts> {
     const all = await this.#sum(name, trafficQuery, readTraffic);
     const traffic = withoutCollectors(all, this.#collectors.get(name) ?? noCollectors);
     const handshakes = trackHandshakes(traffic, this.#handshakes.get(name), this.#nowMs());
@@ -85,7 +86,7 @@ export class TrafficWatch {
     this.#unlisted.set(name, trackUnlisted(traffic, this.#unlisted.get(name)));
     const { active: listed, total } = withPendingRequests(traffic, handshakes);
     const upstream = listed > 0 ? listed : await this.#sum(name, connectionsQuery, readConnections);
-    const work = upstream > 0 ? { active: upstream } : await this.#readClients(name, total);
+    const work = upstream > 0 ? { active: upstream } : await this.#readClients(name, total, isCounting);
     const nowMs = this.#nowMs();
     const before = this.#requests.get(name);
     const { sinceMs } = before?.total === total ? before : { sinceMs: nowMs };
@@ -111,11 +112,13 @@ export class TrafficWatch {
   }
 
   /** What a proxy without upstream requests still does for its clients. */
-  async #readClients(name: string, requests: number): Promise<Omit<TrafficFacts, 'quietMs'>> {
+  async #readClients(name: string, requests: number, isCounting: boolean): Promise<Omit<TrafficFacts, 'quietMs'>> {
     const text = await this.#get(name, buffersQuery);
     const buffers = readBuffers(text, requests, this.#buffers.get(name));
     this.#buffers.set(name, buffers);
-    return { active: readClientRequests(text, this.#unlisted.get(name)?.count), isSending: buffers.isSending };
+    // A proxy without an HTTP request has no such statistic, and can still have a TCP connection.
+    const unlisted = isCounting && text.includes('downstream_rq_active') ? 0 : this.#unlisted.get(name)?.count;
+    return { active: readClientRequests(text, unlisted), isSending: buffers.isSending };
   }
 
   /** Adds up a long answer while it arrives. */

@@ -1,5 +1,5 @@
 // What goes wrong in a simulated pod.
-import type { Container, Pod } from '../../../core/sidecar/handover/index.ts';
+import type { Pod } from '../../../core/sidecar/handover/index.ts';
 
 export interface Faults {
   /** When and how the pod ends, as that of a Job does. */
@@ -34,8 +34,6 @@ export interface Faults {
   readonly others?: readonly Pod[];
   /** The application has a readiness probe with Kubernetes' defaults. */
   readonly hasProbe?: boolean;
-  /** Further fields of the pod's own proxy. */
-  readonly proxy?: Partial<Container>;
   /** Whether the application fails its readiness probe. `image` is that of the pod's own proxy. */
   readonly isUnready?: (nowMs: number, image: string | undefined) => boolean;
 }

@@ -43,7 +43,6 @@ export class SimulatedPod {
     this.#crashMs = faults.ownCrashesAtMs ?? Number.POSITIVE_INFINITY;
     if (faults.hasProbe)
       this.#object = injectedPod('old', { spec: { containers: [{ name: 'app', readinessProbe: {} }] } });
-    Object.assign(proxyOf(this.#object) ?? {}, faults.proxy);
     this.#statuses = { own: running(proxyName, 1, this.#kubelet.image), bridges: [] };
     this.#start(ownAdminPort, 'istiod-old:15012');
   }

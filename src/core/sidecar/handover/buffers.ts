@@ -71,23 +71,28 @@ function compareMemory(before: Buffers, bytes: number, requests: number): { byte
 
 /**
  * The clients' requests whose responses Envoy has not sent completely, from the answer to `buffersQuery`. Tunnels of HBONE do not count, because they can be idle.
- * @param unlisted the result for a proxy that has connections, but does not count these requests
+ * @param unlisted requests that the proxy may not count. They count as long as it has connections
  */
 export function readClientRequests(text: string, unlisted = 0): number {
-  if (!text.includes('downstream_rq_active')) return /^server\.total_connections: 0$/m.test(text) ? 0 : unlisted;
+  const uncounted = /^server\.total_connections: 0$/m.test(text) ? 0 : unlisted;
+  if (!text.includes('downstream_rq_active')) return uncounted;
   const reading = countActive(text.replace(/^http\.connect_terminate.*\n?/gm, ''), 'requests', {
     by: 'name',
     ports: [],
   });
-  return reading.kind === 'active' ? reading.count : 0;
+  return Math.max(uncounted, reading.kind === 'active' ? reading.count : 0);
+}
+
+/** Whether the proxies of a pod have the statistics of requests and buffers, for all listeners. */
+export function countsRequests(pod: Pod): boolean {
+  const proxy = proxyOf(pod);
+  const exitOnZero = hasCountingAgent(proxy) ? 'requests' : 'off';
+  return countsClientRequests({ annotations: pod.metadata.annotations ?? {}, config: configOf(proxy), exitOnZero });
 }
 
 /** A warning if `readClientRequests` can miss a request or a response in this pod. */
 export function uncountedRequests(pod: Pod, namespace: string): readonly Problem[] {
-  const proxy = proxyOf(pod);
-  const exitOnZero = hasCountingAgent(proxy) ? 'requests' : 'off';
-  if (countsClientRequests({ annotations: pod.metadata.annotations ?? {}, config: configOf(proxy), exitOnZero }))
-    return [];
+  if (countsRequests(pod)) return [];
   return [
     {
       code: 'requests-uncounted',

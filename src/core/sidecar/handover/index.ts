@@ -7,6 +7,7 @@ export {
   type Buffers,
   buffersDuringRequest,
   buffersQuery,
+  countsRequests,
   readBuffers,
   readClientRequests,
   uncountedRequests,
@@ -116,7 +117,7 @@ export {
   restoringPatch,
   rollOutPolicy,
 } from './publication.ts';
-export { probeDelayMs, readinessChangedMs, recoveryMs, replicaRefusal, trialMs } from './readiness.ts';
+export { readinessChangedMs, recoveryMs, replicaRefusal, trialMs } from './readiness.ts';
 export {
   addressKey,
   type Destination,

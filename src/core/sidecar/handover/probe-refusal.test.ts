@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Pod } from './pod.ts';
+import { type Pod, proxyOf } from './pod.ts';
 import { bridgeRefusal } from './refusal.ts';
 import { lastingObstacle } from './restart-obstacle.ts';
 import { injectedPod } from './testing/pod.ts';
@@ -25,6 +25,17 @@ for (const [kind, command, moves] of [
     const injected = injectedPod('old');
     const probed = { name: 'probed', [kind]: { exec: { command: command.split(' ') } } };
     const pod: Pod = { ...injected, spec: { ...injected.spec, containers: [...injected.spec.containers, probed] } };
+    assert.equal(bridgeRefusal(pod, to) === undefined, moves);
+  });
+
+for (const [kind, initialDelaySeconds, moves] of [
+  ['readinessProbe', 60, false],
+  ['startupProbe', 100, false],
+  ['readinessProbe', 30, true],
+] as const)
+  test(`a proxy whose ${kind} begins after ${initialDelaySeconds} s ${moves ? 'moves' : 'does not move'} in place`, () => {
+    const pod = injectedPod('old');
+    Object.assign(proxyOf(pod) ?? {}, { [kind]: { initialDelaySeconds } });
     assert.equal(bridgeRefusal(pod, to) === undefined, moves);
   });
 

@@ -2,7 +2,7 @@
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { controllerKey, injectedRevision, nameWithoutHash, ownerOf } from '../../workload/index.ts';
 import type { Refusal } from './memory.ts';
-import { bridgePrefix, hasRunningBridge, isOver, isPodReady, type Pod, proxyName, proxyOf } from './pod.ts';
+import { bridgePrefix, hasRunningBridge, isOver, isPodReady, type Pod, proxyName } from './pod.ts';
 import { isDrained, isRestartPending, recordOf } from './record.ts';
 
 /** When the pod last became ready or unready. Undefined if it has no condition `Ready`. */
@@ -20,13 +20,6 @@ export function recoveryMs({ spec }: Pod): number {
     return Math.max(most, periodSeconds * successThreshold * 1000);
   }, 0);
   return Math.min(longestMs, longestRecoveryMs);
-}
-
-/** How long the kubelet waits after a restart of the pod's own proxy before it probes that. */
-export function probeDelayMs(pod: Pod): number {
-  const { startupProbe, readinessProbe } = proxyOf(pod) ?? {};
-  const seconds = Math.max(startupProbe?.initialDelaySeconds ?? 0, readinessProbe?.initialDelaySeconds ?? 0);
-  return Math.min(seconds * 1000, longestRecoveryMs);
 }
 
 const longestTrialMs = 120_000;
