@@ -1,7 +1,14 @@
 // The objects that lose a pod when it moves: a Service that selects it by its revision, or configuration for the old revision.
 import { firstLosses } from '../../core/admission/injectors/index.ts';
 import { proxyVersions } from '../../core/rollout/fleet/index.ts';
-import { type Destination, type Pod, proxyOf } from '../../core/sidecar/handover/index.ts';
+import {
+  type Destination,
+  type Pod,
+  proxyOf,
+  type Refusal,
+  recordOf,
+  selectorRefusal,
+} from '../../core/sidecar/handover/index.ts';
 import type { Problem } from '../../core/std/errors.ts';
 import {
   isConfiguration,
@@ -10,7 +17,9 @@ import {
   proxyRevision,
   revisionKey,
   type Selecting,
+  withoutForeign,
 } from '../../core/workload/index.ts';
+import type { PodMove } from './move-context.ts';
 
 interface Place {
   readonly namespace: string;
@@ -45,4 +54,35 @@ export function lostObjects(
     ...lostFrom(selectors ?? [], labels, newLabels[revisionKey]),
   ];
   return firstLosses(lost, versions, `pods of ${revision}`);
+}
+
+/** Why the pod's label must not change. `lost` are the results of `lostObjects` that may stop the move. */
+export function labelRefusal(
+  pod: Pod,
+  move: PodMove,
+  lost: readonly Problem[],
+  selecting: readonly Selecting[],
+): Refusal | undefined {
+  const path = lost.find(({ code }) => code === 'selector-loses-pods')?.path;
+  return selectorRefusal(pod, path) ?? oneWayRefusal(pod, move, selecting);
+}
+
+/**
+ * Refuses an upgrade if an object selects only the pods of the new revision. It would stop the way back. And the label changes while the old
+ * proxy serves, so that proxy would get configuration that is meant for the new one.
+ */
+function oneWayRefusal(pod: Pod, move: PodMove, selecting: readonly Selecting[]): Refusal | undefined {
+  const { namespace, destination, isRescue, isBackward } = move;
+  if (isRescue === true || isBackward === true || destination.revision === recordOf(pod)?.from.revision)
+    return undefined;
+  const labels = { ...pod.metadata.labels, [revisionKey]: destination.revision };
+  const moved = { ...pod, metadata: { ...pod.metadata, labels } };
+  const back = { revision: proxyRevision(pod.metadata) ?? '', image: '' };
+  const selectors = withoutForeign(selecting, namespace).filter((each) => !isConfiguration(each));
+  const [lost] = lostObjects(moved, back, { namespace, selecting: selectors });
+  if (lost === undefined) return undefined;
+  return {
+    because: `${lost.path} selects pods of ${destination.revision} by the label ${revisionKey}, so the pod could not go back`,
+    hint: 'remove the label from the selector, or restart the pod instead',
+  };
 }

@@ -178,6 +178,22 @@ for (const [what, label, spec, hint] of [
     assert.match(prepared.refusal.hint ?? '', hint);
   });
 
+for (const [what, namespace, revisions, isUrgent, expected] of [
+  ['only the new revision', 'shop', ['b-2'], false, 'refused'],
+  ['both revisions', 'shop', ['a-1', 'b-2'], false, 'moves'],
+  ['a third revision', 'shop', ['c-3'], false, 'moves'],
+  ['the new revision, from another namespace', 'db', ['b-2'], false, 'moves'],
+  ['the revision of a rollback', 'shop', ['b-2'], true, 'moves'],
+] as const)
+  test(`a pod and a policy that selects ${what}: ${expected}`, async () => {
+    const podSelector = { matchExpressions: [{ key: 'istio.io/rev', operator: 'In', values: revisions }] };
+    const spec = { ingress: [{ from: [{ namespaceSelector: {}, podSelector }] }] };
+    const type = { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy' };
+    const policy = { ...type, metadata: { namespace, name: 'x' }, spec };
+    const selecting = selectingOf(policy);
+    assert.equal((await prepare(old, 'b-2', { to: 'b-2', isBack: false, isUrgent, selecting })).kind, expected);
+  });
+
 test('a selector of another namespace stops a move, but is only a warning on the way back', async () => {
   const admitting = (revision: string) => {
     const from = [{ namespaceSelector: {}, podSelector: { matchLabels: { 'istio.io/rev': revision } } }];

@@ -18,7 +18,6 @@ import {
   type Refusal,
   recordOf,
   type StuckPods,
-  selectorRefusal,
   stayingRefusal,
   unchangedProxy,
 } from '../../core/sidecar/handover/index.ts';
@@ -34,7 +33,7 @@ import {
 import type { Cluster } from '../../ports/cluster.ts';
 import type { PodHttp } from '../../ports/pod-http.ts';
 import { ProxyQuestions } from './ask-proxy.ts';
-import { lostObjects } from './lost-objects.ts';
+import { labelRefusal, lostObjects } from './lost-objects.ts';
 import type { PodMove } from './move-context.ts';
 import { readWarnings } from './move-warnings.ts';
 import { ignoreRefusal, isTag, newPod, overridden, withNewerImage, withoutProxy } from './new-pod.ts';
@@ -145,9 +144,7 @@ async function tryBridge(cluster: Cluster, pod: Pod, move: PodMove, wanted: Want
     own.length === selecting.length ? lost : lostObjects(pod, destination, { namespace, selecting: own });
   const proxy = new ProxyQuestions(new PodClient({ cluster, podHttp }, move), pod);
   const use = wanted.metrics.get(name) ?? (await proxy.readSize());
-  const refusal =
-    bridgeRefusal(pod, destination, use) ??
-    selectorRefusal(pod, stopping.find(({ code }) => code === 'selector-loses-pods')?.path);
+  const refusal = bridgeRefusal(pod, destination, use) ?? labelRefusal(pod, move, stopping, selecting);
   if (refusal !== undefined) return refused(refusal);
   const ofCluster =
     (await readProxyRefusal(cluster, pod, move, { proxy, isMover: wanted.isMover === true })) ??

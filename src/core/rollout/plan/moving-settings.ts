@@ -6,6 +6,7 @@ export function movingSettings(from: Fleet | undefined, to: Fleet, nowMs: number
   if (from === undefined) return undefined;
   const keys = [
     ...(labelsMore(from, to) ? ['admission.unlabelled'] : []),
+    ...(kindNames(to).isSubsetOf(kindNames(from)) ? [] : ['kinds']),
     ...(paceMs(to) < paceMs(from) ? ['mover.pace'] : []),
     ...moverKeys(from.mover, to.mover, nowMs),
     // The pace also limits remutateAfter, and has its own key.
@@ -36,6 +37,10 @@ function mayAllowMore(from: number | string, to: number | string): boolean {
   return typeof from !== typeof to || Number.parseFloat(`${to}`) > Number.parseFloat(`${from}`);
 }
 
+function kindNames({ kinds }: Fleet): ReadonlySet<string> {
+  return new Set(kinds.map(({ apiVersion, kind }) => `${apiVersion}/${kind}`));
+}
+
 /** Admission replaces the labels of these revisions at once. */
 function retired({ revisions }: Fleet): ReadonlySet<string> {
   return new Set([...(revisions?.values() ?? [])].filter((each) => each.retired).map(({ name }) => name));
@@ -60,6 +65,6 @@ function relabelsSooner(from: Fleet, to: Fleet): boolean {
   const isSooner = (bucket: string, revision: string): boolean =>
     remutateAfterMs(to, bucket, revision) < remutateAfterMs(from, bucket, revision);
   const buckets = ['', ...from.buckets.keys(), ...to.buckets.keys()];
-  const revisions = [...(to.revisions?.keys() ?? [])];
+  const revisions = [from, to].flatMap((fleet) => [...(fleet.revisions?.keys() ?? [])]);
   return buckets.some((bucket) => isSooner(bucket, '')) || revisions.some((revision) => isSooner('', revision));
 }

@@ -74,6 +74,8 @@ for (const [before, after, keys] of [
   ['remutateAfter: 14d', 'remutateAfter: 1d', 'remutateAfter'],
   ['remutateAfter: 14d', 'buckets: {production: {remutateAfter: 0}}', 'remutateAfter'],
   ['remutateAfter: 14d', 'revisions: {1-24-5: {remutateAfter: 0}, 1-25-2: {}}', 'remutateAfter'],
+  ['revisions: {1-23-0: {remutateAfter: 365d}, 1-24-5: {}, 1-25-2: {}}', 'mover: {}', 'remutateAfter'],
+  ['mover: {}', 'kinds: [{apiVersion: apps.kruise.io, kind: CloneSet, template: /spec/template}]', 'kinds'],
   ['remutateAfter: 1d', 'remutateAfter: 14d', undefined],
   ['remutateAfter: 14d', 'admission: {unlabelled: {a: label}}', 'admission.unlabelled'],
   [
