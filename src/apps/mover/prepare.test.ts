@@ -314,6 +314,7 @@ const statistics: readonly (readonly [what: string, pod: Pod, isWarned: boolean]
   ["Istio's default statistics", plain, true],
   ['another suffix', annotated({ [suffixesKey]: 'upstream_rq_active' }), true],
   ['the prefix of outbound requests only', matching('{inclusionPrefixes: [http.outbound]}'), true],
+  ['an object in the place of a suffix', matching('{inclusionSuffixes: [{toString: 1}]}'), true],
   ['an expression for retries', matching('{inclusionRegexps: [.*upstream_rq_retry.*]}'), true],
   ['requests, but no buffers', matching('{inclusionSuffixes: [downstream_rq_active]}'), true],
   ['no buffers of HTTP/2', matching('{inclusionRegexps: [.*downstream_.*]}'), true],

@@ -25,6 +25,21 @@ test('a failed read affects only the row of its workload', async () => {
   assert.match(output, /tenant\/Pod\/p .* later: too large\n.*web\/Pod\/p .* none: it has ended\n.*none: .*denied/);
 });
 
+test('an unexpected error affects only the row of its workload', async () => {
+  const send = ({ path }: ClusterRequest) =>
+    path.includes('/tenant/') ? Promise.reject(new TypeError('odd')) : Promise.resolve({ status: 404, body: {} });
+  const move = { kind: 'Pod', name: 'p', pods: new Map([['u', 'p']]), from: 'a', to: 'b', reason: 'held' };
+  const context = {
+    cluster: { send },
+    readRules: () => ({ fleet: defaultFleet }),
+    readPending: () => Promise.resolve(['tenant', 'web'].map((namespace) => ({ namespace, ...move }))),
+  };
+  let output = '';
+  const io = { nowMs: () => 0, stdout: { write: (text: string) => (output += text) } };
+  await printPods(context as unknown as Parameters<typeof printPods>[0], io as unknown as Io);
+  assert.match(output, /tenant\/Pod\/p .* none: unexpected error.*odd\n.*web\/Pod\/p .* none: it has ended/);
+});
+
 test('a failed workload has its failure instead of a way, and a StatefulSet without a pod has no row', async () => {
   const move = { kind: 'StatefulSet', name: 'db', from: 'a', to: 'b', reason: 'upgrade' };
   const stops = [{ ...move, namespace: 'web', because: 'move-failed', message: 'db-0: no image' }];

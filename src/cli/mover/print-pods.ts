@@ -151,7 +151,7 @@ async function describeWay(
 function describeError(error: unknown): Described {
   if (error instanceof TransientError) return { text: `later: ${error.message}` };
   if (error instanceof UsageError) return { text: `none: ${error.message}` };
-  throw error;
+  return { text: `none: unexpected error, which is a bug in Fairway: ${String(error)}` };
 }
 
 export function describeReplace({ spec }: Pod): string {

@@ -24,6 +24,11 @@ export function asList(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
+/** The items of an array as texts. Objects are left out, because one with a member `toString` cannot be converted. */
+export function asTexts(value: unknown): string[] {
+  return asList(value).flatMap((item) => (typeof item === 'object' ? [] : [String(item as string)]));
+}
+
 /** The own member if it is an object, else a new empty one. */
 export function objectAt(parent: JsonObject, key: string): JsonObject {
   const value = parent[key];

@@ -1,7 +1,7 @@
 // Which of Envoy's statistics exist, their tags, and how often they are flushed. The pod's annotations override
 // ProxyConfig. The statistics that readiness, the drain and Istio's standard metrics need are always included.
 import { parseDurationMs } from '../../std/duration.ts';
-import { isObject, type JsonObject, objectAt, parseObject } from '../../std/json.ts';
+import { asTexts, isObject, type JsonObject, objectAt, parseObject } from '../../std/json.ts';
 import { compareCodePoints } from '../../std/order.ts';
 
 type Texts = Readonly<Record<string, string>>;
@@ -108,7 +108,7 @@ interface PatternSources {
 
 /** `{pod_ip}` is replaced by each address of the pod. Empty patterns are left out, because Envoy rejects them. */
 function inclusions({ addresses }: StatsSources, { annotation = '', list, needed }: PatternSources): string[] {
-  const configured = annotation === '' ? (Array.isArray(list) ? list.map(String) : []) : annotation.split(',');
+  const configured = annotation === '' ? asTexts(list) : annotation.split(',');
   return [...configured, ...needed]
     .filter((pattern) => pattern !== '')
     .flatMap((pattern) =>
@@ -117,7 +117,7 @@ function inclusions({ addresses }: StatsSources, { annotation = '', list, needed
 }
 
 function extraTags(config: JsonObject, annotation: string): string[] {
-  const configured = Array.isArray(config['extraStatTags']) ? config['extraStatTags'].map(String) : [];
+  const configured = asTexts(config['extraStatTags']);
   return [...new Set([...configured, ...annotation.split(',')])].filter((tag) => tag !== '');
 }
 

@@ -1,6 +1,6 @@
 // TLS settings of a cluster. Certificates come from the agent's SDS socket, not from files that Envoy reads, so that a
 // renewed certificate needs no restart.
-import { isObject, type JsonObject, textAt } from '../../std/json.ts';
+import { asTexts, isObject, type JsonObject, textAt } from '../../std/json.ts';
 
 export interface UpstreamTlsOptions {
   /** ClientTLSSettings of ProxyConfig. */
@@ -17,7 +17,7 @@ export function upstreamTls({ settings, sni, metadata, http2 }: UpstreamTlsOptio
   const mode = textAt(settings, 'mode');
   if (mode !== 'SIMPLE' && mode !== 'MUTUAL' && mode !== 'ISTIO_MUTUAL') return undefined;
   const { certificate, root } = secretNames(mode, settings, metadata);
-  const names = Array.isArray(settings['subjectAltNames']) ? settings['subjectAltNames'].map(String) : [];
+  const names = asTexts(settings['subjectAltNames']);
   const server = textAt(settings, 'sni') ?? (mode === 'ISTIO_MUTUAL' ? sni : undefined);
   return {
     name: 'envoy.transport_sockets.tls',
