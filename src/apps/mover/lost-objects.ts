@@ -19,6 +19,7 @@ import {
   type Selecting,
   withoutForeign,
 } from '../../core/workload/index.ts';
+import { isDowngrade } from './downgrade.ts';
 import type { PodMove } from './move-context.ts';
 
 interface Place {
@@ -67,13 +68,10 @@ export function labelRefusal(
   return selectorRefusal(pod, path) ?? oneWayRefusal(pod, move, selecting);
 }
 
-/**
- * Refuses an upgrade if an object selects only the pods of the new revision. It would stop the way back. And the label changes while the old
- * proxy serves, so that proxy would get configuration that is meant for the new one.
- */
+/** Refuses an upgrade if a selector chooses the new revision but not the present one, because that selector would stop a rollback. */
 function oneWayRefusal(pod: Pod, move: PodMove, selecting: readonly Selecting[]): Refusal | undefined {
-  const { namespace, destination, isRescue, isBackward } = move;
-  if (isRescue === true || isBackward === true || destination.revision === recordOf(pod)?.from.revision)
+  const { namespace, destination, isRescue } = move;
+  if (isRescue === true || isDowngrade(pod, move) || destination.revision === recordOf(pod)?.from.revision)
     return undefined;
   const labels = { ...pod.metadata.labels, [revisionKey]: destination.revision };
   const moved = { ...pod, metadata: { ...pod.metadata, labels } };
@@ -82,7 +80,7 @@ function oneWayRefusal(pod: Pod, move: PodMove, selecting: readonly Selecting[])
   const [lost] = lostObjects(moved, back, { namespace, selecting: selectors });
   if (lost === undefined) return undefined;
   return {
-    because: `${lost.path} selects pods of ${destination.revision} by the label ${revisionKey}, so the pod could not go back`,
-    hint: 'remove the label from the selector, or restart the pod instead',
+    because: `${lost.path} selects pods of ${destination.revision} by the label ${revisionKey}, so the pod could not go back to ${back.revision}`,
+    hint: 'remove the label from the selector',
   };
 }

@@ -98,7 +98,7 @@ export class Observer {
     const mayGuess = name === proxyName || silentMs === undefined;
     const traffic = isOpen
       ? { active: 0, quietMs: 0 }
-      : await this.#traffic.read(name, mayGuess, lingerMsOf(pod), countsRequests(pod));
+      : await this.#traffic.read(name, mayGuess, lingerMsOf(pod), countsRequests(pod, name));
     const address = envoy?.controlPlane ?? this.#destination.address;
     const isNew = image === this.#destination.image && address === this.#destination.address;
     const state = { isReady, isServing: isReady || hasRejected, hasRejected, isOpen, wasSlow, isDraining, silentMs };

@@ -51,7 +51,7 @@ export function gitIn({ env, cwd }: Pick<Io, 'env' | 'cwd'>, ...flags: readonly 
   };
 }
 
-/** Git's helpers for HTTP and SSH would stay as long as a silent server keeps the connection. They cannot have a process group: SSH needs the terminal. */
+/** Git's helpers for HTTP and SSH would stay as long as a silent server keeps the connection. They cannot have their own process group: SSH needs the terminal. */
 function killWithHelpers(git: ChildProcess): void {
   const below = (pid: number): readonly number[] => childrenOf(pid).flatMap((child) => [child, ...below(child)]);
   const helpers = git.pid === undefined || process.platform !== 'linux' ? [] : below(git.pid);

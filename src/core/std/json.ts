@@ -26,7 +26,9 @@ export function asList(value: unknown): readonly unknown[] {
 
 /** The items of an array as texts. Objects are left out, because one with a member `toString` cannot be converted. */
 export function asTexts(value: unknown): string[] {
-  return asList(value).flatMap((item) => (typeof item === 'object' ? [] : [String(item as string)]));
+  return asList(value)
+    .filter((item) => typeof item !== 'object')
+    .map(String);
 }
 
 /** The own member if it is an object, else a new empty one. */

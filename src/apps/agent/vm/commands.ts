@@ -78,7 +78,7 @@ function argumentProblems([name = '', ...rest]: readonly string[], unknownFlags:
   const count = ['pin', 'try'].includes(name) ? 1 : 0;
   const problem = count === 1 ? revisionNameProblem(rest[0] ?? '') : undefined;
   return [
-    ...unknownFlags.map((flag) => `unknown flag --${flag}; see \`mxagent --help\``),
+    ...unknownFlags.map((flag) => `unknown flag ${flag.length === 1 ? '-' : '--'}${flag}; see \`mxagent --help\``),
     ...rest.slice(count).map((word) => `unexpected argument ${word}; see \`mxagent --help\``),
     ...(problem === undefined ? [] : [problem.message]),
   ];

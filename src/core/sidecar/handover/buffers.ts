@@ -6,7 +6,7 @@ import type { Problem } from '../../std/errors.ts';
 import { hasFairwayAgent } from '../../workload/index.ts';
 import { countsClientRequests, requestMatcher } from '../bootstrap/index.ts';
 import { countActive, parseStats, requestCounters } from '../proxy/index.ts';
-import { type Container, type Pod, proxyOf } from './pod.ts';
+import { type Container, type Pod, proxyName, proxyOf } from './pod.ts';
 import { usualPolicy } from './policy.ts';
 import { configOf, variableOf } from './variables.ts';
 
@@ -71,7 +71,7 @@ function compareMemory(before: Buffers, bytes: number, requests: number): { byte
 
 /**
  * The clients' requests whose responses Envoy has not sent completely, from the answer to `buffersQuery`. Tunnels of HBONE do not count, because they can be idle.
- * @param unlisted requests that the proxy may not count. They count as long as it has connections
+ * @param unlisted the least result for a proxy that has connections
  */
 export function readClientRequests(text: string, unlisted = 0): number {
   const uncounted = /^server\.total_connections: 0$/m.test(text) ? 0 : unlisted;
@@ -83,8 +83,11 @@ export function readClientRequests(text: string, unlisted = 0): number {
   return Math.max(uncounted, reading.kind === 'active' ? reading.count : 0);
 }
 
-/** Whether the proxies of a pod have the statistics of requests and buffers, for all listeners. */
-export function countsRequests(pod: Pod): boolean {
+/** Whether the pod's own proxy, or its bridge of this name, has the statistics of requests and buffers for all listeners. */
+export function countsRequests(pod: Pod, name = proxyName): boolean {
+  // A bridge switches them on, unless the pod overrides that.
+  if (name !== proxyName && pod.metadata.annotations?.['sidecar.istio.io/statsInclusionSuffixes'] === undefined)
+    return true;
   const proxy = proxyOf(pod);
   const exitOnZero = hasCountingAgent(proxy) ? 'requests' : 'off';
   return countsClientRequests({ annotations: pod.metadata.annotations ?? {}, config: configOf(proxy), exitOnZero });

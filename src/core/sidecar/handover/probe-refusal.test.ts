@@ -33,10 +33,10 @@ for (const [kind, initialDelaySeconds, moves] of [
   ['startupProbe', 100, false],
   ['readinessProbe', 30, true],
 ] as const)
-  test(`a proxy whose ${kind} begins after ${initialDelaySeconds} s ${moves ? 'moves' : 'does not move'} in place`, () => {
+  test(`a proxy whose ${kind} begins after ${initialDelaySeconds} s ${moves ? 'restarts' : 'keeps its bridge'}`, () => {
     const pod = injectedPod('old');
     Object.assign(proxyOf(pod) ?? {}, { [kind]: { initialDelaySeconds } });
-    assert.equal(bridgeRefusal(pod, to) === undefined, moves);
+    assert.equal(lastingObstacle(pod, to.image) === undefined, moves);
   });
 
 for (const [command, stays] of [

@@ -1,6 +1,7 @@
 // What in a pod prevents the restart of its own proxy, so that the bridge has to stay.
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import { isGateway, type Pod, proxyName, proxyOf, proxyStatusOf } from './pod.ts';
+import { usualPolicy } from './policy.ts';
 import { recordOf } from './record.ts';
 import { proxyRestartPolicy, restartsAlways } from './same-image.ts';
 import { asksPort, usualPorts } from './usual-ports.ts';
@@ -39,7 +40,7 @@ export function backOffObstacle(pod: Pod, image: string | undefined, nowMs: numb
 
 /** An obstacle to a restart with this image that lasts as long as the pod, and is known before the move. */
 export function lastingObstacle(pod: Pod, image: string | undefined): string | undefined {
-  const obstacle = policyObstacle(pod, image) ?? strictProbe(pod, restartSeconds);
+  const obstacle = policyObstacle(pod, image) ?? strictProbe(pod, restartSeconds) ?? lateProbe(pod);
   if (obstacle !== undefined) return obstacle;
   const duringPull = proxyOf(pod)?.imagePullPolicy === 'Always' ? strictProbe(pod, pullSeconds) : undefined;
   if (duringPull !== undefined)
@@ -56,6 +57,14 @@ function policyObstacle(pod: Pod, image: string | undefined): string | undefined
     return 'the proxy has the rule RestartAllContainers, so its restart could restart the application';
   if (restartsAlways(pod) || proxy?.image !== image) return undefined;
   return `the proxy has restartPolicy ${proxyRestartPolicy(pod)}, so the kubelet restarts it only with another image`;
+}
+
+/** The kubelet waits for `initialDelaySeconds` after each restart. A failed move waits only for `startMs` until the old proxy is ready again. */
+function lateProbe(pod: Pod): string | undefined {
+  const { startupProbe, readinessProbe } = proxyOf(pod) ?? {};
+  const seconds = Math.max(startupProbe?.initialDelaySeconds ?? 0, readinessProbe?.initialDelaySeconds ?? 0);
+  if (seconds * 1000 < usualPolicy.startMs) return undefined;
+  return `a probe of the proxy has initialDelaySeconds ${seconds}, so the proxy might not get ready in time after its restart`;
 }
 
 /** How long a proxy usually does not answer probes during its restart. */
