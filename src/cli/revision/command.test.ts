@@ -70,6 +70,8 @@ test('revision check: nothing uses the revision', async () => {
 for (const [key, value, code] of [
   ['proxy.istio.io/config', 'discoveryAddress: istiod-1-25-2.istio-system.svc:15012', 1],
   ['proxy.istio.io/config', '{"proxyMetadata": {"CA_ADDR": "istiod-1-25-2.istio-system.svc:15012"}}', 1],
+  ['proxy.istio.io/config', 'discoveryAddress: >-\n  istiod-1-25-2.istio-system.svc:15012', 1],
+  ['proxy.istio.io/config', 'discoveryAddress: # until March\n  &old istiod-1-25-2.istio-system.svc:15012', 1],
   ['sidecar.istio.io/discoveryAddress', 'istiod-1-25-2.istio-system.svc:15012', 1],
   ['proxy.istio.io/config', 'discoveryAddress: istiod-1-25-20.istio-system.svc:15012', 0],
 ] as const)

@@ -25,16 +25,19 @@ test('a link without a target is an error, but a missing file in a linked folder
   for (const path of ['real', 'linked']) await assert.rejects(read(path), /is a folder/);
 });
 
-test('the time-out also ends the helper for SSH', async (t) => {
-  const server = createServer().listen(0, '127.0.0.1');
-  t.after(() => server.close());
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  const helper = `"${process.execPath}" -e "net.connect(${port}, '127.0.0.1')"; :`;
-  const env = { PATH: process.env['PATH'] ?? '', GIT_SSH_COMMAND: helper, GIT_SSH_VARIANT: 'simple' };
-  t.mock.timers.enable({ apis: ['setTimeout'] });
-  const listing = gitIn({ cwd: tmpdir(), env })(['ls-remote', 'git@silent.test:fleet']);
-  const [socket] = (await once(server, 'connection')) as [Socket];
-  t.mock.timers.tick(60_000);
-  await Promise.all([assert.rejects(listing, { killed: true }), once(socket.resume(), 'close')]);
-});
+for (const mayKill of [true, false])
+  test(`the time-out ${mayKill ? 'also ends the helper for SSH' : 'works if a helper belongs to another user'}`, async (t) => {
+    const server = createServer().listen(0, '127.0.0.1');
+    t.after(() => server.close());
+    await once(server, 'listening');
+    const { port } = server.address() as AddressInfo;
+    const helper = `"${process.execPath}" -e "net.connect(${port}, '127.0.0.1')"; :`;
+    const env = { PATH: process.env['PATH'] ?? '', GIT_SSH_COMMAND: helper, GIT_SSH_VARIANT: 'simple' };
+    t.mock.timers.enable({ apis: ['setTimeout'] });
+    const listing = gitIn({ cwd: tmpdir(), env })(['ls-remote', 'git@silent.test:fleet']);
+    const [socket] = (await once(server, 'connection')) as [Socket];
+    if (!mayKill) t.mock.method(process, 'kill', () => assert.fail('EPERM'));
+    t.mock.timers.tick(60_000);
+    if (!mayKill) socket.end();
+    await Promise.all([assert.rejects(listing, { killed: true }), once(socket.resume(), 'close')]);
+  });

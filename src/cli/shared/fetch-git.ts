@@ -1,10 +1,10 @@
 // Fetches one commit of a Git repository with the user's `git`, so that its credentials and proxies work, and reads files from it.
 import { type ChildProcess, execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { constants, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
 import { promisify } from 'node:util';
-import { childrenOf, signalProcess } from '../../adapters/process-runtime/children.ts';
+import { childrenOf } from '../../adapters/process-runtime/children.ts';
 import { TransientError, UsageError } from '../../core/std/errors.ts';
 import { withoutCredentials } from '../../core/std/without-credentials.ts';
 import type { GitPlace } from './config-place.ts';
@@ -56,7 +56,12 @@ function killWithHelpers(git: ChildProcess): void {
   const below = (pid: number): readonly number[] => childrenOf(pid).flatMap((child) => [child, ...below(child)]);
   const helpers = git.pid === undefined || process.platform !== 'linux' ? [] : below(git.pid);
   git.kill();
-  for (const pid of helpers) signalProcess(pid, constants.signals.SIGKILL);
+  for (const pid of helpers)
+    try {
+      process.kill(pid, 'SIGKILL');
+    } catch {
+      // It has ended, or belongs to another user.
+    }
   for (const output of [git.stdout, git.stderr]) output?.destroy();
 }
 

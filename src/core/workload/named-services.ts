@@ -3,7 +3,9 @@ import { detachText } from '../std/detach.ts';
 import { defaultRevision, labelText } from './labels.ts';
 import type { Reader } from './own-proxy.ts';
 
-const setting = /\b(?:discovery_?address|CA_ADDR)["']? ?:[\s"']{1,80}([a-z0-9-]{1,63})[.:]/gi;
+/** YAML allows quotes, a comment, the sign of a block, an anchor or a tag before a value. */
+const beforeValue = /(?:[\s"']|#[^\n]{0,200}\n|[>|&!]\S{0,40}\s){1,80}/.source;
+const setting = new RegExp(`\\b(?:discovery_?address|CA_ADDR)["']? ?:${beforeValue}([a-z0-9-]{1,63})[.:]`, 'gi');
 const mostServices = 4;
 
 /** The Service of a revision's istiod, as Istio's chart calls it. */

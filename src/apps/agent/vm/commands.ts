@@ -61,13 +61,14 @@ export async function runMxagent({ args, env, host, ...program }: Invocation): P
   const { values: settings, words, unknown, errors, warnings } = readTable(table, args, env);
   const [name = 'help', revision = ''] = words;
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
-  if (command === undefined || unknown.includes('help') || unknown.includes('h')) {
+  const wantsHelp = unknown.includes('help') || unknown.includes('h');
+  const problems = wantsHelp ? [] : [...errors, ...argumentProblems(words, unknown)];
+  for (const problem of problems) host.printError(`error: ${problem}`);
+  if (problems.length > 0) return usageError;
+  if (command === undefined || wantsHelp) {
     host.print(`${usage}\n${tableHelp(table)}`);
     return name === 'help' || command !== undefined ? 0 : usageError;
   }
-  const problems = [...errors, ...argumentProblems(words, unknown)];
-  for (const problem of problems) host.printError(`error: ${problem}`);
-  if (problems.length > 0) return usageError;
   for (const warning of warnings) host.printError(`warning: ${warning}`);
   const folders = { state: settings.stateFolder, run: settings.runFolder };
   const log = logTo(host, { json: settings.logAsJson, level: 'info' });
@@ -75,11 +76,13 @@ export async function runMxagent({ args, env, host, ...program }: Invocation): P
 }
 
 function argumentProblems([name = '', ...rest]: readonly string[], unknownFlags: readonly string[]): readonly string[] {
-  const count = ['pin', 'try'].includes(name) ? 1 : 0;
-  const problem = count === 1 ? revisionNameProblem(rest[0] ?? '') : undefined;
+  const needsRevision = ['pin', 'try'].includes(name);
+  const problem = needsRevision ? revisionNameProblem(rest[0] ?? '') : undefined;
   return [
     ...unknownFlags.map((flag) => `unknown flag ${flag.length === 1 ? '-' : '--'}${flag}; see \`mxagent --help\``),
-    ...rest.slice(count).map((word) => `unexpected argument ${word}; see \`mxagent --help\``),
+    ...rest
+      .slice(needsRevision || name === 'help' ? 1 : 0)
+      .map((word) => `unexpected argument ${word}; see \`mxagent --help\``),
     ...(problem === undefined ? [] : [problem.message]),
   ];
 }

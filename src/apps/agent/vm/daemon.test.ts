@@ -85,6 +85,7 @@ for (const [line, code] of [
   ['pin --help', 0],
   ['unpin --dry-run', 2],
   ['stop --dry-run', 2],
+  ['--force unpin', 2],
   ['pin 1-26-0 extra', 2],
 ] as const)
   test(`mxagent ${line} exits with ${code} and changes nothing`, async () => {
