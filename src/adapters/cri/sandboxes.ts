@@ -33,7 +33,7 @@ export async function removeAllOf(client: CriClient, run: string): Promise<void>
   await removeUnknown(client, labelsOf(run), []);
 }
 
-/** Removes the sandboxes with these labels, except the known ones. A creation that seemed to fail can leave one, which blocks its name. */
+/** Removes the sandboxes with these labels, except the known ones. A request without an answer can still create a sandbox, and its name then blocks the next attempt. */
 export async function removeUnknown(
   client: CriClient,
   labelSelector: Readonly<Record<string, string>>,

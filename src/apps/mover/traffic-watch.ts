@@ -116,7 +116,7 @@ export class TrafficWatch {
     const text = await this.#get(name, buffersQuery);
     const buffers = readBuffers(text, requests, this.#buffers.get(name));
     this.#buffers.set(name, buffers);
-    // A proxy without an HTTP request has no such statistic, and can still have a TCP connection.
+    // Envoy reports this statistic only after the first HTTP request. Until then, an unlisted request can be a TCP connection.
     const unlisted = isCounting && text.includes('downstream_rq_active') ? 0 : this.#unlisted.get(name)?.count;
     return { active: readClientRequests(text, unlisted), isSending: buffers.isSending };
   }

@@ -71,7 +71,7 @@ function compareMemory(before: Buffers, bytes: number, requests: number): { byte
 
 /**
  * The clients' requests whose responses Envoy has not sent completely, from the answer to `buffersQuery`. Tunnels of HBONE do not count, because they can be idle.
- * @param unlisted the least result for a proxy that has connections
+ * @param unlisted requests to endpoints that Envoy no longer lists. While it has connections, the result is at least this number
  */
 export function readClientRequests(text: string, unlisted = 0): number {
   const uncounted = /^server\.total_connections: 0$/m.test(text) ? 0 : unlisted;

@@ -1,6 +1,6 @@
 // Requests to endpoints that Envoy no longer lists. Istio up to 1.30 removes the endpoint of a pod that is not ready, as each pod is for a
 // moment during its own move. Envoy keeps the requests, and counts from zero when the endpoint comes back.
-// The same happens to all endpoints of a cluster that istiod changes, also to the pod's own application.
+// The same happens when istiod changes a cluster. That includes the inbound cluster, whose endpoint is the pod's own application.
 import type { Traffic } from './envoy-facts.ts';
 
 export interface Unlisted {
