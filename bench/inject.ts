@@ -1,14 +1,12 @@
 // Measures the processor time of injecting pods of 10 kB and 50 kB with Istio's templates, from the text of the review
 // to the text of the patch.
-import { fileURLToPath } from 'node:url';
 import { injectReview, type JsonObject, parseInjector } from '../src/core/sidecar/inject/index.ts';
 import { chartTexts, istioSource } from '../test/istio/chart.ts';
 import type { Row } from './measure.ts';
 
 export const title = 'Injection, 1,000 reviews with Istio’s templates (CPU time)';
 
-const goMod = fileURLToPath(new URL('../test/agree/istio-inject/go.mod', import.meta.url));
-const config = parseInjector(chartTexts(istioSource(goMod), { revision: '1-25-2' }));
+const config = parseInjector(chartTexts(istioSource(), { revision: '1-25-2' }));
 const reviews = 1000;
 
 /** All pods differ, so that caches have no effect, except in the last row. */

@@ -14,8 +14,7 @@ export const revision = 'b-2';
 export const inject = { path: `/inject/${revision}`, goalMs: 10 };
 
 export async function withLargeCluster(measure: (fairway: Fairway) => Promise<Row[]>): Promise<Row[]> {
-  const goMod = new URL('../../test/agree/istio-inject/go.mod', import.meta.url).pathname;
-  const { config, values, mesh } = chartTexts(istioSource(goMod), { revision });
+  const { config, values, mesh } = chartTexts(istioSource(), { revision });
   const configMaps = { [`istio-sidecar-injector-${revision}`]: { config, values }, [`istio-${revision}`]: { mesh } };
   const fairway = await startFairway({
     cluster: { deployments, replicaSetsEach, configMaps },

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { type Scene, type SceneOptions, startScene, until } from '../envoy/scene.ts';
+import { goTools } from '../rig/build.ts';
 import type { Stub } from './envoy-stub.ts';
-import { buildIstio } from './istio-program.ts';
 
 export type AgentVariant = 'istio' | 'ours' | 'ours, compat istio';
 
@@ -39,12 +39,9 @@ export interface AgentOptions extends Pick<SceneOptions, 'env' | 'config' | 'arg
   readonly stub?: Partial<Stub>;
 }
 
-let built: string | undefined;
-
-/** The path of Istio's agent, which is built once. */
+/** The path of Istio's agent. It is built if it is missing. */
 export function istioAgent(): string {
-  built ??= buildIstio('istio-inject', 'istio.io/istio/pilot/cmd/pilot-agent');
-  return built;
+  return join(goTools('istio'), 'pilot-agent');
 }
 
 /** Starts an agent and waits until its proxy is ready. */

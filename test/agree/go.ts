@@ -1,10 +1,6 @@
 // Runs templates with Go's text/template: builds the program in ./gotemplate once per test run.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { after } from 'node:test';
-import { goEnvironment, goFlags } from './go-settings.ts';
+import { goProgram } from '../rig/build.ts';
 
 export interface Job {
   readonly template?: string;
@@ -19,13 +15,11 @@ export interface Answer {
   readonly error?: string;
 }
 
-const folder = mkdtempSync(join(tmpdir(), 'fairway-gotemplate-'));
-after(() => rmSync(folder, { recursive: true }));
 let program: string | undefined;
 
 /** Go's result for each job. */
 export function ask(jobs: readonly Job[]): readonly Answer[] {
-  program ??= build();
+  program ??= goProgram('agree/gotemplate');
   const input = jobs.map((job) => `${JSON.stringify(job)}\n`).join('');
   const run = spawnSync(program, { input, encoding: 'utf8', maxBuffer: 1 << 30 });
   if (run.status !== 0) throw new Error(`the Go program failed: ${run.stderr}`);
@@ -33,15 +27,4 @@ export function ask(jobs: readonly Job[]): readonly Answer[] {
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line) as Answer);
-}
-
-function build(): string {
-  const file = join(folder, 'gotemplate');
-  const result = spawnSync('go', ['build', ...goFlags, '-o', file, '.'], {
-    env: goEnvironment,
-    cwd: join(import.meta.dirname, 'gotemplate'),
-    encoding: 'utf8',
-  });
-  if (result.status !== 0) throw new Error(`go build failed: ${result.stderr || result.error?.message}`);
-  return file;
 }

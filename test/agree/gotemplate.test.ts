@@ -1,6 +1,5 @@
 // Compares core/formats/gotemplate with Go's text/template: tables of templates, and thousands of random ones.
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -14,6 +13,7 @@ import {
   sprig,
   type Value,
 } from '../../src/core/formats/gotemplate/index.ts';
+import { goSource } from '../rig/build.ts';
 import { template as randomTemplate } from './generated.ts';
 import { type Answer, ask, type Job } from './go.ts';
 import { data, plain, sprigTable } from './templates.ts';
@@ -95,15 +95,10 @@ test("sprig's functions", () => {
 });
 
 test('all functions of sprig are defined', () => {
-  const cwd = new URL('gotemplate', import.meta.url).pathname;
-  const run = spawnSync('go', ['list', '-m', '-f', '{{.Dir}}', 'github.com/Masterminds/sprig/v3'], {
-    cwd,
-    encoding: 'utf8',
-  });
-  const text = readFileSync(join(run.stdout.trim(), 'functions.go'), 'utf8');
+  const text = readFileSync(join(goSource('github.com/Masterminds/sprig/v3'), 'functions.go'), 'utf8');
   const map = text.slice(text.indexOf('genericMap ='));
   const names = [...map.matchAll(/^\s+"(\w+)":/gm)].map(([, name = '']) => name);
-  assert.ok(names.length > 200, run.stderr);
+  assert.ok(names.length > 200);
   assert.deepEqual(
     names.filter((name) => !Object.hasOwn(sprig, name)),
     [],

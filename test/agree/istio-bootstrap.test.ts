@@ -13,17 +13,16 @@ import { runProxy } from '../../src/apps/agent/agent.ts';
 import { fakeHost } from '../../src/apps/agent/testing/fake-host.ts';
 import { healthLimit, readyAboveLimit } from '../../src/core/sidecar/bootstrap/health-limit.ts';
 import { istioSource } from '../istio/chart.ts';
+import { goProgram } from '../rig/build.ts';
 import { type Environment, environment, filesOf } from './environments.ts';
-import { buildIstio } from './istio-program.ts';
 
-const program = join(import.meta.dirname, 'istio-bootstrap');
-const template = join(istioSource(join(program, 'go.mod')), 'tools/packaging/common/envoy_bootstrap.json');
+const template = join(istioSource(), 'tools/packaging/common/envoy_bootstrap.json');
 const templatePath = './var/lib/istio/envoy/envoy_bootstrap_tmpl.json';
 let folder = '';
 let oracle = '';
 before(() => {
   folder = mkdtempSync(join(tmpdir(), 'fairway-bootstrap-'));
-  oracle = buildIstio('istio-bootstrap');
+  oracle = goProgram('agree/istio-bootstrap');
 });
 after(() => rmSync(folder, { recursive: true }));
 

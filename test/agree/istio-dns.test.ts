@@ -6,11 +6,11 @@ import { before, test } from 'node:test';
 import type { MessageText } from '../../src/core/sidecar/dns/testing/message-text.ts';
 import { bunBinary } from '../envoy/parts.ts';
 import { namespace } from '../netns/namespace.ts';
-import { buildIstio } from './istio-program.ts';
+import { goProgram } from '../rig/build.ts';
 
 let program = '';
 before(() => {
-  program = buildIstio('istio-inject', './dns');
+  program = goProgram('agree/istio-inject/dns');
 });
 
 interface Line {

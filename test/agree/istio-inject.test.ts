@@ -12,10 +12,9 @@ import { normalize } from '../../src/core/sidecar/inject/schema/normalize.ts';
 import { wholePod } from '../../src/core/sidecar/inject/schema/schema.ts';
 import { chartTexts, istioSource } from '../istio/chart.ts';
 import { workload } from '../istio/pods.ts';
-import { buildIstio } from './istio-program.ts';
+import { goProgram } from '../rig/build.ts';
 
-const program = join(import.meta.dirname, 'istio-inject');
-const texts = chartTexts(istioSource(join(program, 'go.mod')), {
+const texts = chartTexts(istioSource(), {
   revision: '1-25-2',
   set: ['global.proxy.image=proxyv2'],
 });
@@ -25,7 +24,7 @@ let oracle = '';
 before(() => {
   folder = mkdtempSync(join(tmpdir(), 'fairway-istio-oracle-'));
   for (const name of ['config', 'values', 'mesh'] as const) writeFileSync(join(folder, name), texts[name]);
-  oracle = buildIstio('istio-inject');
+  oracle = goProgram('agree/istio-inject');
 });
 after(() => rmSync(folder, { recursive: true }));
 

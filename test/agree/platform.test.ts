@@ -5,13 +5,10 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { istioSource } from '../istio/chart.ts';
-import { buildIstio } from './istio-program.ts';
+import { goProgram } from '../rig/build.ts';
 import { clouds } from './platform-cases.ts';
 
-const template = join(
-  istioSource(join(import.meta.dirname, 'istio-bootstrap', 'go.mod')),
-  'tools/packaging/common/envoy_bootstrap.json',
-);
+const template = join(istioSource(), 'tools/packaging/common/envoy_bootstrap.json');
 
 interface PlatformResult {
   readonly what: string;
@@ -22,7 +19,7 @@ interface PlatformResult {
 test('metadata and locality of each cloud are the same as in Istio', { timeout: 300_000 }, () => {
   const scene = join(import.meta.dirname, 'platform-scene.ts');
   const inside = 'ip link set lo up && ip addr add 169.254.169.254/32 dev lo && exec "$@"';
-  const program = [process.execPath, scene, buildIstio('istio-bootstrap'), template];
+  const program = [process.execPath, scene, goProgram('agree/istio-bootstrap'), template];
   const { status, stdout, stderr } = spawnSync('unshare', ['--net', 'sh', '-c', inside, 'sh', ...program], {
     encoding: 'utf8',
   });

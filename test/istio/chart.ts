@@ -31,7 +31,7 @@ const module = 'istio.io/istio';
 const chart = 'manifests/charts/istio-control/istio-discovery';
 
 /** The folder of Istio's sources. @param goMod a go.mod that contains the version */
-export function istioSource(goMod: string): string {
+export function istioSource(goMod: string = join(import.meta.dirname, '../go.mod')): string {
   const version = new RegExp(`${module} (v\\S+)`).exec(readFileSync(goMod, 'utf8'))?.[1];
   const run = spawnSync('go', ['mod', 'download', '-json', `${module}@${version}`], {
     cwd: tmpdir(),

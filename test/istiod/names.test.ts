@@ -72,7 +72,7 @@ async function readNames(t: TestContext, program: readonly [string, ...string[]]
   const template = 'tools/packaging/common/envoy_bootstrap.json';
   mkdirSync(join(place, 'var/lib/istio/envoy'), { recursive: true });
   copyFileSync(
-    join(goSource('istio', 'istio.io/istio'), template),
+    join(goSource('istio.io/istio'), template),
     join(place, 'var/lib/istio/envoy/envoy_bootstrap_tmpl.json'),
   );
   const config = {

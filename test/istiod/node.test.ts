@@ -17,7 +17,6 @@ before(async () => {
 });
 
 const timeLimit = { timeout: 300_000 };
-const goMod = join(import.meta.dirname, '../agree/istio-bootstrap/go.mod');
 const templateFile = 'tools/packaging/common/envoy_bootstrap.json';
 const pod = {
   POD_NAME: 'cart-1',
@@ -55,7 +54,7 @@ async function connected(): Promise<Client> {
 }
 
 async function sceneOf(t: TestContext, agent?: string): Promise<Scene> {
-  const template = readFileSync(join(istioSource(goMod), templateFile), 'utf8');
+  const template = readFileSync(join(istioSource(), templateFile), 'utf8');
   return startMtlsScene(t, {
     ...(agent === undefined ? {} : { agent }),
     credentials: { root: mesh.root('shop'), token: mesh.token('shop', 'cart') },

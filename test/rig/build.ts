@@ -7,13 +7,23 @@ import { delimiter, join } from 'node:path';
 import { layout } from './layout.ts';
 import { say, sh, succeeds } from './shell.ts';
 
-export type GoModule = 'cni' | 'containerd' | 'etcd' | 'istio' | 'kubernetes' | 'runc';
+/** The Go modules with the programs. Those are the `tool` lines of ../go.mod. */
+const modulePaths = {
+  cni: 'github.com/containernetworking/plugins',
+  containerd: 'github.com/containerd/containerd/v2',
+  etcd: 'go.etcd.io/etcd/server/v3',
+  istio: 'istio.io/istio',
+  kubernetes: 'k8s.io/kubernetes',
+  runc: 'github.com/opencontainers/runc',
+} as const;
+
+export type GoModule = keyof typeof modulePaths;
 
 /** Modules whose main package and program have different names. */
 const renamed: Partial<Record<GoModule, readonly [from: string, to: string]>> = { etcd: ['server', 'etcd'] };
 
 /** With less garbage collection, Go's compiler needs 0.6 times the processor time. The programs stay the same. */
-export const compilerMemory = { GOGC: '1000', GOMEMLIMIT: '3GiB' };
+const goEnvironment = { GOGC: '1000', GOMEMLIMIT: '3GiB', ...process.env, CGO_ENABLED: '0' };
 
 /**
  * Without inlining, the compiler needs 0.7 times the processor time. These packages are mostly generated code, or belong to Kubernetes'
@@ -27,9 +37,11 @@ const notInlined = [
   'sigs.k8s.io/gateway-api',
 ];
 
-export const compilerFlags = [
+/** All programs of the tests use these flags and one go.mod, so that Go compiles each library only once per machine. */
+const compilerFlags = [
   // These programs are released with Go 1.26. With the new HTTP/2 client of Go 1.27, Istio's agent would send its probes with HTTP/1.1.
-  '-tags=http2legacy',
+  // Istio's releases have `disable_pgv` too, which leaves out half of Envoy's generated code.
+  '-tags=http2legacy,disable_pgv',
   '-trimpath',
   // The linker would remove the debug information anyway.
   '-gcflags=all=-dwarf=false',
@@ -48,9 +60,9 @@ export function goTools(module: GoModule): string {
   say(`building ${module} (only once per machine)`);
   mkdirSync(layout.cache, { recursive: true });
   const partial = mkdtempSync(join(layout.cache, `.${module}-`));
-  const done = spawnSync('go', ['build', ...buildFlags(module), '-o', `${partial}/`, 'tool'], {
-    cwd: join(layout.modules, module),
-    env: { ...compilerMemory, ...process.env, CGO_ENABLED: module === 'runc' ? '1' : '0' }, // runc enters namespaces in C, before Go starts
+  const done = spawnSync('go', ['build', ...buildFlags(module), '-o', `${partial}/`, ...toolsOf(module)], {
+    cwd: layout.goModule,
+    env: { ...goEnvironment, CGO_ENABLED: module === 'runc' ? '1' : '0' }, // runc enters namespaces in C, before Go starts
     stdio: ['ignore', 'inherit', 'inherit'],
   });
   if (done.status !== 0) {
@@ -62,9 +74,22 @@ export function goTools(module: GoModule): string {
   return folder;
 }
 
-/** The folder with a module's sources, which also has its charts and templates. */
-export function goSource(module: GoModule, path: string): string {
-  return sh('go', ['list', '-m', '-f', '{{.Dir}}', path], { cwd: join(layout.modules, module) }).trim();
+/** Builds a program of the tests, such as `agree/schemas`, and returns its path. Go keeps the file if it is up to date. */
+export function goProgram(folder: string): string {
+  const program = join(layout.cache, 'programs', folder.replaceAll('/', '-'));
+  const args = ['build', ...compilerFlags, '-buildvcs=false', '-ldflags', '-s -w', '-o', program, `./${folder}`];
+  sh('go', args, { cwd: layout.goModule, env: goEnvironment });
+  return program;
+}
+
+/** The folder with the sources of a Go module that a build has downloaded, such as `istio.io/istio`. */
+export function goSource(path: string): string {
+  return sh('go', ['list', '-m', '-f', '{{.Dir}}', path], { cwd: layout.goModule }).trim();
+}
+
+/** The text of ../go.mod. */
+export function goMod(): string {
+  return readFileSync(join(layout.goModule, 'go.mod'), 'utf8');
 }
 
 /** Installs missing Debian packages. */
@@ -114,8 +139,13 @@ export function debianProgram(name: string, packages: readonly string[]): string
 
 function buildKey(module: GoModule): string {
   const hash = createHash('sha256').update(buildFlags(module).join(' '));
-  for (const file of ['go.mod', 'go.sum']) hash.update(readFileSync(join(layout.modules, module, file)));
+  for (const file of ['go.mod', 'go.sum']) hash.update(readFileSync(join(layout.goModule, file)));
   return hash.digest('hex').slice(0, 12);
+}
+
+function toolsOf(module: GoModule): readonly string[] {
+  const tools = /^tool \(([^)]*)\)/m.exec(goMod())?.[1] ?? '';
+  return tools.split(/\s+/).filter((path) => path.startsWith(modulePaths[module]));
 }
 
 function buildFlags(module: GoModule): readonly string[] {
@@ -125,8 +155,7 @@ function buildFlags(module: GoModule): readonly string[] {
 
 /** Kubernetes' clients reject a server without a version, and only the linker can set it. */
 function versionFlags(): string {
-  const mod = readFileSync(join(layout.modules, 'kubernetes', 'go.mod'), 'utf8');
-  const [, version = '', major = '', minor = ''] = /k8s\.io\/kubernetes (v(\d+)\.(\d+)\S*)/.exec(mod) ?? [];
+  const [, version = '', major = '', minor = ''] = /k8s\.io\/kubernetes (v(\d+)\.(\d+)\S*)/.exec(goMod()) ?? [];
   const values = { gitVersion: version, gitMajor: major, gitMinor: minor };
   return Object.entries(values)
     .map(([name, value]) => `-X k8s.io/component-base/version.${name}=${value}`)

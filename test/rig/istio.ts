@@ -74,7 +74,7 @@ function allocateAddress(revision: string): string {
 function applyManifests({ revision, settings }: Mesh): void {
   const common = ['profile=minimal', forUpstreamEnvoy.setting, 'values.global.hub=rig.test'];
   const image = [`values.global.tag=${revision}`, 'values.global.imagePullPolicy=IfNotPresent'];
-  const charts = join(goSource('istio', 'istio.io/istio'), 'manifests');
+  const charts = join(goSource('istio.io/istio'), 'manifests');
   const values = [...common, ...image, ...settings].flatMap((setting) => ['--set', setting]);
   const manifests = sh('istioctl', ['manifest', 'generate', '--revision', revision, '--manifests', charts, ...values]);
   const documents = manifests.split(/^---$/m).filter((each) => each.trim() !== '' && !omittedKinds.test(each));

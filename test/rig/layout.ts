@@ -10,7 +10,7 @@ const runBase = isRoot ? '/run/fairway' : join(env['XDG_RUNTIME_DIR'] ?? tmpdir(
 const run = env['RIG_RUN'] ?? join(runBase, 'rig');
 
 export const layout = {
-  modules: join(home, 'mod'),
+  goModule: join(home, '..'),
   /** Builds and downloads; safe to delete. */
   cache: join(env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'fairway', 'rig'),
   /** Process ids, logs, keys, sockets of the running cluster; `down` removes it. */

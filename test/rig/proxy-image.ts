@@ -32,7 +32,7 @@ export function importProxyImage(name: string, { envoy, agent }: ProxyParts): vo
     for (const applet of ['sh', 'sleep', 'cat', 'ls', 'kill', 'ps', 'wget', 'nc'])
       symlinkSync('busybox', join(root, 'bin', applet));
     const bootstrap = 'tools/packaging/common/envoy_bootstrap.json';
-    put(root, join(goSource('istio', 'istio.io/istio'), bootstrap), '/var/lib/istio/envoy/envoy_bootstrap_tmpl.json');
+    put(root, join(goSource('istio.io/istio'), bootstrap), '/var/lib/istio/envoy/envoy_bootstrap_tmpl.json');
     putIptables(root);
     for (const folder of ['etc', 'tmp', 'run']) mkdirSync(join(root, folder), { recursive: true });
     chmodSync(join(root, 'tmp'), 0o1777);

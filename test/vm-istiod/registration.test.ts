@@ -173,7 +173,7 @@ function connectBridges({ outside }: Site, { host }: Istiod): void {
 }
 
 function filesFor(mesh: Mesh, { serverName }: Istiod): Record<string, string> {
-  const template = join(goSource('istio', 'istio.io/istio'), 'tools/packaging/common/envoy_bootstrap.json');
+  const template = join(goSource('istio.io/istio'), 'tools/packaging/common/envoy_bootstrap.json');
   return {
     'bootstrap.json': readFileSync(template, 'utf8'),
     'root-cert.pem': mesh.root('shop'),

@@ -13,8 +13,8 @@ export interface Environment {
 export function environmentOf(): Environment {
   const [date = ''] = new Date().toISOString().split('T');
   const { serverVersion } = JSON.parse(kubectl(['version', '-o', 'json'])) as { serverVersion: { gitVersion: string } };
-  const mod = readFileSync(new URL('../../rig/mod/istio/go.mod', import.meta.url), 'utf8');
-  const istio = /istio\.io\/istio (\S+)/.exec(mod)?.[1];
+  const mod = readFileSync(new URL('../../go.mod', import.meta.url), 'utf8');
+  const istio = /istio\.io\/istio (v\S+)/.exec(mod)?.[1];
   const machine = `${cpus()[0]?.model}, ${availableParallelism()} cores`;
   const [older, newer] = revisions;
   const versions = `Kubernetes ${serverVersion.gitVersion}, Istio ${istio}, Envoy ${envoys[older]} to ${envoys[newer]}, Node ${process.version}, ${machine}`;
