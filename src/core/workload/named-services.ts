@@ -5,8 +5,10 @@ import type { Reader } from './own-proxy.ts';
 
 /** YAML allows quotes, a comment, the sign of a block, an anchor or a tag before a value. */
 const beforeValue = /(?:[\s"']|#[^\n]{0,200}\n|[>|&!]\S{0,40}\s){1,80}/.source;
-const setting = new RegExp(`\\b(?:discovery_?address|CA_ADDR)["']? ?:${beforeValue}([a-z0-9-]{1,63})[.:]`, 'gi');
-const mostServices = 4;
+const service = new RegExp(`^${beforeValue}([a-z0-9-]{1,63})[.:]`, 'i');
+const setting = /\b(?:discovery_?address|CA_ADDR)["']? ?:/gi;
+/** A tenant can write thousands of settings, and reading the value of each can take 16,000 steps. */
+const mostSettings = 8;
 
 /** The Service of a revision's istiod, as Istio's chart calls it. */
 export function istiodService(revision: string): string {
@@ -18,7 +20,11 @@ export function namedServicesOf(at: Reader): readonly string[] | undefined {
   const read = (key: string) => labelText(at(['metadata', 'annotations', key]) ?? '');
   const [config, address] = [read('proxy.istio.io/config'), read('sidecar.istio.io/discoveryAddress')];
   if (config === '' && address === '') return undefined;
-  const matches = `{discoveryAddress: ${address}}\n${config}`.matchAll(setting).take(mostServices);
-  const names = Array.from(matches, ([, name = '']) => detachText(name));
+  const text = `{discoveryAddress: ${address}}\n${config}`;
+  const settings = text.matchAll(setting).take(mostSettings).toArray();
+  const names = settings.flatMap(({ 0: key, index }) => {
+    const name = service.exec(text.slice(index + key.length))?.[1];
+    return name === undefined ? [] : [detachText(name)];
+  });
   return names.length === 0 ? undefined : names;
 }
