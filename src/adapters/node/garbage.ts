@@ -9,6 +9,16 @@ export function collectGarbage(): void {
   collector()();
 }
 
+const muchGarbageBytes = 32 * 2 ** 20;
+let keptBytes = 0;
+
+/** Collects all garbage if the heap has grown by 32 MiB since this last did. Reading many small clusters then causes few pauses. */
+export function collectMuchGarbage(): void {
+  if (process.memoryUsage().heapUsed - keptBytes < muchGarbageBytes) return;
+  collectGarbage();
+  keptBytes = process.memoryUsage().heapUsed;
+}
+
 /**
  * For a server that keeps nothing of a request. If some objects survive a collection by chance, V8 puts all later ones from the same place in the
  * code into the old generation. After one start in four, that caused a pause of 25 ms every 1,000 injections.

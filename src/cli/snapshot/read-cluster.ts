@@ -1,5 +1,5 @@
 // Reads the inventory of one cluster: its namespaces, workloads and running proxies.
-import { collectGarbage } from '../../adapters/node/garbage.ts';
+import { collectMuchGarbage } from '../../adapters/node/garbage.ts';
 import {
   type Configuration,
   injectorsOf,
@@ -55,7 +55,7 @@ export async function readInventory(
   const objects = { configurations, namespaces, replicaSets, revisions, running: countRunning(proxies, replicaSets) };
   const known = await readKnown(cluster, { ...objects, kinds, ownerLabel, findLost });
   // The lists that were read are garbage now. V8 alone would keep more than 100 MB of it.
-  collectGarbage();
+  collectMuchGarbage();
   return {
     revisions,
     ...(await readNodes(cluster)),
