@@ -4,6 +4,7 @@ import { artifactFiles } from '../../../core/vm/artifact/index.ts';
 import { type HostInput, usualHostPolicy } from '../../../core/vm/host/index.ts';
 import type { Host } from '../../../ports/host.ts';
 import { findRejection, findTrialDefect, type ReadAdmin } from '../../shared/proxy-defects.ts';
+import { isIpv6Only } from '../addresses.ts';
 import type { Context } from '../part.ts';
 import { pause } from '../pause.ts';
 import { mustRun, reachControlPlane, serveControlPlane, type TrialSettings } from './control-plane.ts';
@@ -63,7 +64,7 @@ export class Trial {
       ...inNewFolder(folders),
       ...withHighestOomScore,
       ...withFirstPort,
-      ...asMachine(host),
+      ...asMachine(host.net.addresses([])),
       'unshare',
       ...namespaces,
       ...self,
@@ -92,11 +93,17 @@ const firstPortSetting = 'net.ipv4.ip_unprivileged_port_start';
 const firstPortVariable = 'MXAGENT_FIRST_PORT';
 const withFirstPort = ['/bin/sh', '-c', `export ${firstPortVariable}="$(sysctl -n $0)"; exec "$@"`, firstPortSetting];
 
+const ipv6Variable = 'MXAGENT_ONLY_IPV6';
+
 /** istiod finds a machine's inbound configuration by its address, which the trial's namespace lacks. */
-function asMachine({ net }: Host): readonly string[] {
-  const script = '[ -n "$INSTANCE_IP" ] || export INSTANCE_IP="$0"; exec "$@"';
-  return ['/bin/sh', '-c', script, net.addresses([])[0] ?? ''];
+export function asMachine(addresses: readonly string[]): readonly string[] {
+  const family = `export ${ipv6Variable}="${isIpv6Only(addresses) ? '$0' : ''}"`;
+  const script = `${family}; [ -n "$INSTANCE_IP" ] || export INSTANCE_IP="$0"; exec "$@"`;
+  return ['/bin/sh', '-c', script, addresses[0] ?? ''];
 }
+
+/** An agent that finds no interface reports 127.0.0.1 too, and istiod would then send the configuration for IPv4. */
+export const addIpv6Interface = `[ -z "$${ipv6Variable}" ] || { ip link add trial up type veth && ip addr add "$${ipv6Variable}" dev trial nodad; }`;
 
 /** Arguments of a shell that runs a command in the trial's folder. `stop` finds the processes by that folder. */
 function inFolder(folders: Folders): readonly string[] {
@@ -110,6 +117,7 @@ export async function tryVersion(settings: TrialSettings, revision: string, { ho
   // Listeners can have an address of the machine, which this namespace lacks. Without IPv6, the second setting fails.
   await host.processes.run('sysctl', ['-qw', 'net.ipv4.ip_nonlocal_bind=1', 'net.ipv6.ip_nonlocal_bind=1']);
   await host.processes.run('/bin/sh', ['-c', `sysctl -qw "$0=$${firstPortVariable}"`, firstPortSetting]);
+  await host.processes.run('/bin/sh', ['-c', addIpv6Interface]);
   const old = recordedAnswers(host, folders);
   await hideSockets(host, folders, old('/listeners'));
   await reachControlPlane(host, settings, revision);
