@@ -37,3 +37,13 @@ test('a hold is not written into a ConfigMap that is being deleted', async () =>
   const written = writeHold({ send: () => assert.fail() }, hold, earlier, () => Promise.resolve());
   await assert.rejects(written, /shop\/fairway-hold of an earlier hold is being deleted/);
 });
+
+for (const [status, hint] of [
+  [403, /the role `edit`/],
+  [422, /remove the cause/],
+] as const)
+  test(`the hint for a hold that is rejected with ${status} matches ${hint}`, async () => {
+    const cluster = { send: () => Promise.resolve({ status, body: {} }) };
+    const written = writeHold(cluster, hold, { stored: undefined, isActive: false }, () => Promise.resolve());
+    await assert.rejects(written, { hint });
+  });
