@@ -6,12 +6,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { after, test } from 'node:test';
 import { parse } from 'yaml';
+import { cli } from '../../test/rig/fairway-command.ts';
 
 const top = mkdtempSync(join(tmpdir(), 'fairway-action-'));
 // Node cannot remove a path that is longer than PATH_MAX.
 after(() => execFileSync('rm', ['-rf', top]));
 const fairway = join(top, 'fairway');
-writeFileSync(fairway, `#!/bin/sh\nexec node "${resolve('src/cli/main.ts')}" "$@"\n`, { mode: 0o755 });
+writeFileSync(fairway, `#!/bin/sh\nexec node "${cli}" "$@"\n`, { mode: 0o755 });
 
 interface Ran {
   readonly status: number | null;

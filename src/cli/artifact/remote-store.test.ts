@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { after, beforeEach, describe, test } from 'node:test';
 import { promisify } from 'node:util';
+import { cli } from '../../../test/rig/fairway-command.ts';
 import { capture } from '../testing/capture.ts';
 import { artifact, writeArtifactFiles } from './testing/published.ts';
 import { type Intercept, serveFolder } from './testing/serve-folder.ts';
@@ -217,7 +218,7 @@ for (const prefix of ['http://store.invalid/web', 's3://bucket'])
     const env = { ...aws, AWS_ENDPOINT_URL: 'http://store.invalid', HTTP_PROXY: origin };
     // In a process of its own, because the proxy applies to the whole process.
     const runAlone = (line: string) => {
-      const args = [join(import.meta.dirname, '../main.ts'), 'artifact', ...line.split(' '), '--store', store];
+      const args = [cli, 'artifact', ...line.split(' '), '--store', store];
       return promisify(execFile)(process.execPath, args, { cwd, env });
     };
     t.after(() => server.removeAllListeners('connect'));
