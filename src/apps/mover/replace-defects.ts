@@ -12,6 +12,9 @@ const mostChecks = 4;
 
 type OldPod = PodName & Pick<Proxies, 'isRescue'>;
 
+/** `container` has the proxy that serves the pod. Default: its own */
+type ServedPod = PodName & { readonly container?: string };
+
 export class SuccessorCheck {
   readonly #access: Access;
   readonly #old: OldPod;
@@ -34,7 +37,7 @@ export class SuccessorCheck {
   }
 
   /** The defect of the pod's proxy. Undefined if it has none, or does not answer. It is compared with that of `reference`. */
-  async check(pod: PodName, reference: PodName = this.#old): Promise<string | undefined> {
+  async check(pod: PodName, reference: ServedPod = this.#old): Promise<string | undefined> {
     if (this.#defects.has(pod.name)) return this.#defects.get(pod.name);
     this.#attempts.set(pod.name, (this.#attempts.get(pod.name) ?? 0) + 1);
     try {
@@ -62,8 +65,8 @@ export class SuccessorCheck {
     return this.#errors.values().next().value;
   }
 
-  #admin(pod: PodName): ReadAdmin {
+  #admin(pod: ServedPod): ReadAdmin {
     const client = new PodClient(this.#access, pod);
-    return readAdminOf((...request) => client.request(...request), proxyName);
+    return readAdminOf((...request) => client.request(...request), pod.container ?? proxyName);
   }
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { notDeployment } from '../../core/progress/replace/index.ts';
 import { example, ownedBy, podOf } from '../../core/progress/replace/testing/example.ts';
+import { type Pod, recordKey } from '../../core/sidecar/handover/index.ts';
 import { TransientError } from '../../core/std/errors.ts';
 import { injectionStatusKey, replacedKey } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
@@ -82,6 +83,40 @@ test('the successor of a pod that is not ready is compared with a ready pod', as
   };
   const old = { namespace: 'shop', name: 'old', uid: 'old', to: undefined };
   const { kind } = await replacePod({ cluster, podHttp, nowMs: () => 0, sleep: async () => {} }, old);
+  assert.deepEqual([kind, evicted], ['failed', ['new']]);
+});
+
+test('the successor of a pod whose bridge has stayed is compared with the bridge', async () => {
+  const { cluster, evicted } = released();
+  const proxy = { revision: 'a', image: 'proxy:a' };
+  const send: Cluster['send'] = async (request) => {
+    const response = await cluster.send(request);
+    if (request.method !== 'GET' || !request.path.endsWith('/old')) return response;
+    const { metadata, spec, status } = response.body as Pod;
+    const annotations = {
+      ...metadata.annotations,
+      [recordKey]: JSON.stringify({ ...proxy, from: proxy, drained: '1' }),
+    };
+    const body = {
+      metadata: { ...metadata, annotations },
+      spec: { ...spec, ephemeralContainers: [{ name: 'fairway-proxy-1' }] },
+      status: {
+        ...status,
+        containerStatuses: [{ name: 'istio-proxy', containerID: '1' }],
+        ephemeralContainerStatuses: [{ name: 'fairway-proxy-1', state: { running: {} } }],
+      },
+    };
+    return { ...response, body };
+  };
+  const podHttp: PodHttp = ({ port, path }) => {
+    const routes = port !== 15000 && path.includes('dynamic_route_configs') ? route : '';
+    return Promise.resolve({ status: 200, body: path.includes('dynamic_listeners') ? named : routes });
+  };
+  const old = { namespace: 'shop', name: 'old', uid: 'old', to: undefined };
+  const { kind } = await replacePod(
+    { cluster: { ...cluster, send }, podHttp, nowMs: () => 0, sleep: async () => {} },
+    old,
+  );
   assert.deepEqual([kind, evicted], ['failed', ['new']]);
 });
 

@@ -14,7 +14,7 @@ import {
   successorsOf,
   workloadRefusal,
 } from '../../core/progress/replace/index.ts';
-import type { Pod, Refusal } from '../../core/sidecar/handover/index.ts';
+import { type Pod, type Refusal, servingProxyName } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { proxyRevision, replacedKey, revisionKey, revisionName } from '../../core/workload/index.ts';
 import type { Cluster, ClusterRequest } from '../../ports/cluster.ts';
@@ -124,8 +124,10 @@ async function proceed(
   const observed = { pod, ...owners, isRecalled: old.isRecalled };
   const fresh = successors?.next(successorsOf(observed));
   if (fresh === undefined) return await perform(cluster, old, nextStep(observed, nowMs()));
-  const { name, uid } = referenceOf(observed).metadata;
-  const defect = await successors?.check(fresh, { namespace: old.namespace, name, uid });
+  const reference = referenceOf(observed);
+  const { name, uid } = reference.metadata;
+  const container = servingProxyName(reference);
+  const defect = await successors?.check(fresh, { namespace: old.namespace, name, uid, container });
   // The check takes time, so the pods are counted again before an eviction.
   if (defect === undefined) return undefined;
   // A pod of the old revision still serves, so the Deployment can do without this one.

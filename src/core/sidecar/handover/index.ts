@@ -132,6 +132,7 @@ export {
   type MoveRecord,
   recordKey,
   recordOf,
+  servingProxyName,
   unfinishedCallHint,
 } from './record.ts';
 export { injectedLikeBridge, recordedDestination } from './recorded-move.ts';

@@ -1,7 +1,7 @@
 // The annotation in which a handover records what it changed about a pod. Any later call can continue or undo it, from any machine.
 import { type JsonObject, objectAt, parseObject, textAt, textsAt, withoutUndefined } from '../../std/json.ts';
 import { movedProxyKey, moverKey, revisionBeforeMove } from '../../workload/index.ts';
-import { hasRunningBridge, type Pod, proxyStatusOf } from './pod.ts';
+import { hasRunningBridge, type Pod, proxyName, proxyStatusOf, runningBridges } from './pod.ts';
 
 export const recordKey = movedProxyKey;
 
@@ -79,6 +79,11 @@ export function isDrained(pod: Pod): boolean {
 /** Whether a call has ordered the restart of the pod's own proxy, and the old container still runs, for example during its preStop hook. */
 export function isRestartPending(pod: Pod): boolean {
   return isDrained(pod) && recordOf(pod)?.restartedMs !== undefined;
+}
+
+/** The container whose proxy serves the pod. A closed proxy gets no new listeners, and makes no calls. */
+export function servingProxyName(pod: Pod): string {
+  return (isDrained(pod) ? runningBridges(pod).at(-1)?.name : undefined) ?? proxyName;
 }
 
 /** Whether no proxy serves the pod: its own one is closed, and the kubelet does not restart a bridge. */
