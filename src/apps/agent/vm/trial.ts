@@ -102,8 +102,13 @@ export function asMachine(addresses: readonly string[]): readonly string[] {
   return ['/bin/sh', '-c', script, addresses[0] ?? ''];
 }
 
-/** An agent that finds no interface reports 127.0.0.1 too, and istiod would then send the configuration for IPv4. */
-export const addIpv6Interface = `[ -z "$${ipv6Variable}" ] || { ip link add trial up type veth && ip addr add "$${ipv6Variable}" dev trial nodad; }`;
+/**
+ * An agent that finds no interface reports 127.0.0.1 too, and istiod would then send the configuration for IPv4. Without 127.0.0.2,
+ * glibc would no longer return the IPv4 addresses in /etc/hosts, by which the trial reaches istiod.
+ */
+export const addIpv6Interface = `[ -z "$${ipv6Variable}" ] || {
+  ip addr add 127.0.0.2 dev lo && ip link add trial up type veth && ip addr add "$${ipv6Variable}" dev trial nodad
+}`;
 
 /** Arguments of a shell that runs a command in the trial's folder. `stop` finds the processes by that folder. */
 function inFolder(folders: Folders): readonly string[] {
