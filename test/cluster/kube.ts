@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type Connection, connect } from '../../src/adapters/kube/connect.ts';
 import { cli } from '../rig/fairway-command.ts';
+import { rareCollections } from '../rig/supervise.ts';
 
 export { cli };
 
@@ -57,7 +58,7 @@ export function clusterDown(connection: Connection | undefined): void {
 
 /** Environment variables with which a program reaches the cluster as an administrator. */
 export function environment(): NodeJS.ProcessEnv {
-  return { ...process.env, KUBECONFIG: kubeconfig, PATH: path };
+  return { ...rareCollections, ...process.env, KUBECONFIG: kubeconfig, PATH: path };
 }
 
 /**

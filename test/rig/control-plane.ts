@@ -12,6 +12,8 @@ export interface ControlPlane {
   readonly host: string;
   /** The value of the components' flag `--feature-gates`: `A=true,B=false`. */
   readonly featureGates: string;
+  /** Without a node there is no scheduler, which would only report that each pod has no place. */
+  readonly hasNode: boolean;
 }
 
 /** Starts the control plane and waits until pods can be created. */
@@ -60,7 +62,7 @@ export async function startControlPlane(plane: ControlPlane): Promise<void> {
     '--root-ca-file',
     pki('apiserver.crt'),
   ]);
-  start('scheduler', ['kube-scheduler', ...client]);
+  if (plane.hasNode) start('scheduler', ['kube-scheduler', ...client]);
   await waitFor('controller-manager', () =>
     succeeds('kubectl', ['--kubeconfig', layout.kubeconfig, '-n', 'default', 'get', 'serviceaccount', 'default']),
   );

@@ -119,6 +119,7 @@ function startIstiod({ revision, environment }: Mesh, address: string): void {
   const ports = { monitoringAddr: 15014, httpAddr: 8080, httpsAddr: 15017, grpcAddr: 15010, secureGRPCAddr: 15012 };
   const listen = Object.entries(ports).flatMap(([flag, port]) => [`--${flag}`, `${address}:${port}`]);
   const env = {
+    GOGC: '100', // Go's default, because benchmarks compare with istiod
     REVISION: revision,
     POD_NAME: `${nameOf(revision)}-7c9d5b6f4-x2k8p`, // as in a Deployment; WorkloadEntries name their istiod by it
     POD_NAMESPACE: namespace,

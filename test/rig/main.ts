@@ -147,7 +147,8 @@ async function up(args: readonly string[]): Promise<number> {
   writeFileSync(pathFile, process.env['PATH'] ?? '');
   if (values.containerd) return await upContainerd();
   const onBridge = values.node || values.bridge;
-  const plane = { host: onBridge ? network.host : '127.0.0.1', featureGates: values['feature-gates'] };
+  const host = onBridge ? network.host : '127.0.0.1';
+  const plane = { host, featureGates: values['feature-gates'], hasNode: values.node };
   if (onBridge) createBridge();
   await startControlPlane(plane);
   if (onBridge) await startDns();

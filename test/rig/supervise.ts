@@ -9,6 +9,9 @@ import { layout } from './layout.ts';
 const termTimeoutMs = 5_000;
 const readyTimeoutMs = 180_000;
 
+/** For programs in Go that no test measures: they use more memory, and less processor time for collecting garbage. */
+export const rareCollections = { GOGC: '400' } as const;
+
 interface StartOptions {
   /** Added to the environment of this process. */
   readonly env?: Readonly<Record<string, string>>;
@@ -22,7 +25,8 @@ export function start(name: string, command: readonly string[], { env, cwd }: St
   const [program = '', ...args] = command;
   const log = openSync(join(layout.logs, name), 'a');
   const stdio = ['ignore', log, log] as const;
-  const child = spawn(program, args, { detached: true, stdio: [...stdio], cwd, env: { ...process.env, ...env } });
+  const environment = { ...rareCollections, ...process.env, ...env };
+  const child = spawn(program, args, { detached: true, stdio: [...stdio], cwd, env: environment });
   closeSync(log);
   if (child.pid === undefined) throw new Error(`cannot start ${program}`);
   child.unref();
