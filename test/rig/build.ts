@@ -7,7 +7,7 @@ import { delimiter, join } from 'node:path';
 import { layout } from './layout.ts';
 import { say, sh, succeeds } from './shell.ts';
 
-/** The Go modules with the programs. Those are the `tool` lines of ../go.mod. */
+/** The Go modules that contain the programs. The `tool` lines of ../go.mod list the programs. */
 const modulePaths = {
   cni: 'github.com/containernetworking/plugins',
   containerd: 'github.com/containerd/containerd/v2',

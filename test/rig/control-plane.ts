@@ -1,5 +1,5 @@
-// Starts the control plane: etcd, API server, controller manager, scheduler. It needs no root. All clients use one
-// random token with administrator rights. The API server's certificate is self-signed, and the kubeconfig contains it.
+// Starts the control plane: etcd, API server, controller manager, and for a node the scheduler. It needs no root. All clients
+// use one random token with administrator rights. The API server's certificate is self-signed, and the kubeconfig contains it.
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ export interface ControlPlane {
   readonly host: string;
   /** The value of the components' flag `--feature-gates`: `A=true,B=false`. */
   readonly featureGates: string;
-  /** Without a node there is no scheduler, which would only report that each pod has no place. */
+  /** Without a node there is no scheduler, which would only report that no pod can be scheduled. */
   readonly hasNode: boolean;
 }
 

@@ -12,7 +12,7 @@ export function collectGarbage(): void {
 const muchGarbageBytes = 32 * 2 ** 20;
 let keptBytes = 0;
 
-/** Collects all garbage if the heap has grown by 32 MiB since this last did. Reading many small clusters then causes few pauses. */
+/** Collects all garbage if the heap has grown by 32 MiB since this function's last collection. Reading many small clusters then causes few pauses. */
 export function collectMuchGarbage(): void {
   if (process.memoryUsage().heapUsed - keptBytes < muchGarbageBytes) return;
   collectGarbage();

@@ -12,7 +12,7 @@ const mostChecks = 4;
 
 type OldPod = PodName & Pick<Proxies, 'isRescue'>;
 
-/** `container` has the proxy that serves the pod. Default: its own */
+/** `container` names the container whose proxy serves the pod. Default: `istio-proxy` */
 type ServedPod = PodName & { readonly container?: string };
 
 export class SuccessorCheck {

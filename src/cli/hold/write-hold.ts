@@ -86,8 +86,8 @@ export async function send(cluster: ApiServer, request: ClusterRequest, missing?
   if (status < 300 || (status === 404 && missing !== undefined)) return asObject(body);
   const message = `${request.method} ${request.path}: ${reasonOf(status, body)}`;
   if (isTransient(status)) throw new TransientError(message, { hint: 'try again' });
-  const isOutOfReach = status === 403 || status === 404;
-  const hint = isOutOfReach
+  const isWrongNamespace = status === 403 || status === 404;
+  const hint = isWrongNamespace
     ? 'name a namespace in which you have the role `edit` with -n'
     : 'remove the cause, and try again';
   throw new UsageError(message, { hint });

@@ -93,7 +93,7 @@ const firstPortSetting = 'net.ipv4.ip_unprivileged_port_start';
 const firstPortVariable = 'MXAGENT_FIRST_PORT';
 const withFirstPort = ['/bin/sh', '-c', `export ${firstPortVariable}="$(sysctl -n $0)"; exec "$@"`, firstPortSetting];
 
-const ipv6Variable = 'MXAGENT_ONLY_IPV6';
+const ipv6Variable = 'MXAGENT_IPV6_ADDRESS';
 
 /** istiod finds a machine's inbound configuration by its address, which the trial's namespace lacks. */
 export function asMachine(addresses: readonly string[]): readonly string[] {
@@ -103,8 +103,8 @@ export function asMachine(addresses: readonly string[]): readonly string[] {
 }
 
 /**
- * An agent that finds no interface reports 127.0.0.1 too, and istiod would then send the configuration for IPv4. Without 127.0.0.2,
- * glibc would no longer return the IPv4 addresses in /etc/hosts, by which the trial reaches istiod.
+ * Gives the trial the address of a machine that has only IPv6. An agent that finds no interface reports 127.0.0.1 too, and istiod would
+ * then send the configuration for IPv4. Without 127.0.0.2, glibc would ignore the IPv4 address in /etc/hosts that leads to istiod.
  */
 export const addIpv6Interface = `[ -z "$${ipv6Variable}" ] || {
   ip addr add 127.0.0.2 dev lo && ip link add trial up type veth && ip addr add "$${ipv6Variable}" dev trial nodad
@@ -122,7 +122,8 @@ export async function tryVersion(settings: TrialSettings, revision: string, { ho
   // Listeners can have an address of the machine, which this namespace lacks. Without IPv6, the second setting fails.
   await host.processes.run('sysctl', ['-qw', 'net.ipv4.ip_nonlocal_bind=1', 'net.ipv6.ip_nonlocal_bind=1']);
   await host.processes.run('/bin/sh', ['-c', `sysctl -qw "$0=$${firstPortVariable}"`, firstPortSetting]);
-  await host.processes.run('/bin/sh', ['-c', addIpv6Interface]);
+  const { status, stderr } = await host.processes.run('/bin/sh', ['-c', addIpv6Interface]);
+  if (status !== 0) host.printError(`the trial uses IPv4, because it cannot create a veth device: ${stderr.trim()}`);
   const old = recordedAnswers(host, folders);
   await hideSockets(host, folders, old('/listeners'));
   await reachControlPlane(host, settings, revision);

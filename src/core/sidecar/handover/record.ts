@@ -81,9 +81,9 @@ export function isRestartPending(pod: Pod): boolean {
   return isDrained(pod) && recordOf(pod)?.restartedMs !== undefined;
 }
 
-/** The container whose proxy serves the pod. A closed proxy gets no new listeners, and makes no calls. */
+/** The container whose proxy serves the pod. A closed proxy gets no new listeners, and the later of two bridges may not be ready. */
 export function servingProxyName(pod: Pod): string {
-  return (isDrained(pod) ? runningBridges(pod).at(-1)?.name : undefined) ?? proxyName;
+  return (isDrained(pod) ? runningBridges(pod)[0]?.name : undefined) ?? proxyName;
 }
 
 /** Whether no proxy serves the pod: its own one is closed, and the kubelet does not restart a bridge. */
