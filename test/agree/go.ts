@@ -1,4 +1,4 @@
-// Runs templates with Go's text/template: builds the program in ./gotemplate once per test run.
+// Runs templates with Go's text/template, through the program in ./gotemplate.
 import { spawnSync } from 'node:child_process';
 import { goProgram } from '../rig/build.ts';
 

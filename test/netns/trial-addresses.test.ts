@@ -16,7 +16,7 @@ for (const [ofMachine, expected] of [
   [['2001:db8::7'], '2001:db8::7'],
   [['2001:db8::7', '203.0.113.7'], ''],
 ] as const)
-  test(`the trial of a machine with ${ofMachine.join(' and ')} finds ${expected || 'no address'}, and istiod`, () => {
+  test(`the trial of a machine with ${ofMachine.join(' and ')} has ${expected || 'no address'} and resolves istiod`, () => {
     const trial = [
       'unshare',
       '--net',

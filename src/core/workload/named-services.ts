@@ -7,7 +7,7 @@ import type { Reader } from './own-proxy.ts';
 const beforeValue = /(?:[\s"']|#[^\n]{0,200}\n|[>|&!]\S{0,40}\s){1,80}/.source;
 const service = new RegExp(`^${beforeValue}([a-z0-9-]{1,63})[.:]`, 'i');
 const setting = /\b(?:discovery_?address|CA_ADDR)["']? ?:/gi;
-/** A tenant can write thousands of settings, and reading the value of each can take 16,000 steps. */
+/** Limits the work: a tenant can write thousands of settings, and `service` can scan 16,000 characters after each. */
 const mostSettings = 8;
 
 /** The Service of a revision's istiod, as Istio's chart calls it. */

@@ -81,7 +81,7 @@ export function isRestartPending(pod: Pod): boolean {
   return isDrained(pod) && recordOf(pod)?.restartedMs !== undefined;
 }
 
-/** The container whose proxy serves the pod. A closed proxy gets no new listeners, and the later of two bridges may not be ready. */
+/** The container whose proxy serves the pod. If its own proxy is closed, that is the first bridge, because a later one may not be ready. */
 export function servingProxyName(pod: Pod): string {
   return (isDrained(pod) ? runningBridges(pod)[0]?.name : undefined) ?? proxyName;
 }
