@@ -26,3 +26,7 @@ export function loopbackOf(addresses: readonly string[]): string {
 export function probeSource(target: string): string {
   return target.includes(':') ? '::6' : '127.0.0.6';
 }
+
+/** The addresses of a cloud's metadata server. All clouds have the same one in IPv4. */
+export const metadataIpv4 = '169.254.169.254';
+export const metadataIpv6 = { ec2: 'fd00:ec2::254', gce: 'fd20:ce::254' } as const;

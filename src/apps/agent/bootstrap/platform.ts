@@ -15,7 +15,7 @@ import {
 } from '../../../core/sidecar/bootstrap/index.ts';
 import { hostPort } from '../../../core/std/host-port.ts';
 import type { Host } from '../../../ports/host.ts';
-import { isIpv6Only } from '../addresses.ts';
+import { isIpv6Only, metadataIpv4, metadataIpv6 } from '../addresses.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
 
@@ -34,8 +34,6 @@ const timeoutMs = 500;
  * it long.
  */
 const tokenTimeoutMs = 200;
-const linkLocal = '169.254.169.254';
-const linkLocalV6 = 'fd00:ec2::254';
 
 /** Sends no request if the machine is not in a cloud. */
 export async function discoverPlatform(sources: PlatformSources): Promise<Platform> {
@@ -82,7 +80,7 @@ async function request({ net }: Host, options: MetadataRequest): Promise<string 
  * token.
  */
 async function askAws({ host, addresses }: PlatformSources): Promise<Platform> {
-  const server = { address: isIpv6Only(addresses) ? linkLocalV6 : linkLocal, timeoutMs };
+  const server = { address: isIpv6Only(addresses) ? metadataIpv6.ec2 : metadataIpv4, timeoutMs };
   const token = await request(host, {
     ...server,
     method: 'PUT',
@@ -99,7 +97,7 @@ async function askAws({ host, addresses }: PlatformSources): Promise<Platform> {
 }
 
 async function askAzure({ host }: PlatformSources): Promise<Platform> {
-  const server = { address: linkLocal, timeoutMs, headers: { Metadata: 'True' } };
+  const server = { address: metadataIpv4, timeoutMs, headers: { Metadata: 'True' } };
   const versions = await request(host, { ...server, path: '/metadata/instance?', acceptsErrors: true });
   const query = `api-version=${azureVersion(versions)}`;
   return azurePlatform(await request(host, { ...server, path: `/metadata/instance?${query}` }));
@@ -122,5 +120,5 @@ async function askGcp({ host, env }: PlatformSources): Promise<Platform> {
 
 /** Parses `HOST` or `HOST:PORT`, as Google's libraries do. */
 function gcpServer(address = ''): { readonly address: string; readonly port: number } {
-  return hostPort(address) ?? { address: address === '' ? linkLocal : address, port: 80 };
+  return hostPort(address) ?? { address: address === '' ? metadataIpv4 : address, port: 80 };
 }

@@ -42,6 +42,17 @@ for (const source of ['ec2', 'gce'] as const)
     assert.equal(await readerOf({ ...options, source }, fakeHost({ fetch: () => refused }))(), undefined);
   });
 
+for (const [source, server, address, expected] of [
+  ['ec2', 'fd00:ec2::254', '2001:db8::7', '1-26-0'],
+  ['gce', 'fd20:ce::254', '2001:db8::7', '1-26-0'],
+  ['ec2', '169.254.169.254', '2001:db8::7', '1-26-0'],
+  ['ec2', 'fd00:ec2::254', '10.0.0.7', undefined],
+] as const)
+  test(`${source}: a machine with only ${address} reads ${expected ?? 'nothing'} from ${server}`, async () => {
+    const fetch = (request: HttpRequest) => (request.host === server ? { ec2, gce }[source](request) : refused);
+    assert.equal(await readerOf({ ...options, source }, fakeHost({ fetch, addresses: [address] }))(), expected);
+  });
+
 test('a file can have the tag', async () => {
   assert.equal(await readerOf(options, fakeHost({ files: { '/tag': '1-26-0' } }))(), '1-26-0');
 });

@@ -1,5 +1,6 @@
 // Where the machine's tag comes from: a file, or the metadata server of EC2 or Google Cloud.
 import type { FetchResult, Host, HttpRequest } from '../../../ports/host.ts';
+import { isIpv6Only, metadataIpv4, metadataIpv6 } from '../addresses.ts';
 import type { Context } from '../part.ts';
 
 /** Reads the tag. Undefined if it is missing or cannot be read. */
@@ -29,8 +30,9 @@ export function tagReader(options: TagOptions, { host, log }: Context): ReadTag 
 }
 
 function sourceReader({ source, file, key }: TagOptions, host: Host): ReadTag {
-  if (source === 'ec2') return () => readEc2(key, host);
-  return source === 'gce' ? gceReader(key, host) : () => Promise.resolve(host.files.read(file));
+  if (source === 'file') return () => Promise.resolve(host.files.read(file));
+  const ask: Ask = (request) => askServer(host, metadataIpv6[source], request);
+  return source === 'ec2' ? () => readEc2(key, ask) : gceReader(key, ask);
 }
 
 const timeoutMs = 5000;
@@ -39,12 +41,12 @@ const timeoutMs = 5000;
  * IMDSv2: a token, then the tag. The instance's metadata options must include tags (`InstanceMetadataTags`), whose keys then
  * contain no `/` and no blank. Source: "View tags for your EC2 instances using instance metadata".
  */
-async function readEc2(key: string, host: Host): Promise<string | undefined> {
+async function readEc2(key: string, ask: Ask): Promise<string | undefined> {
   const lifetime = { 'X-aws-ec2-metadata-token-ttl-seconds': '60' };
-  const token = await ask(host, { method: 'PUT', path: '/latest/api/token', headers: lifetime, timeoutMs });
+  const token = await ask({ method: 'PUT', path: '/latest/api/token', headers: lifetime, timeoutMs });
   if (token === undefined) return undefined;
   const path = `/latest/meta-data/tags/instance/${encodeURIComponent(key)}`;
-  const answer = await ask(host, {
+  const answer = await ask({
     method: 'GET',
     path,
     headers: { 'X-aws-ec2-metadata-token': token.text },
@@ -57,14 +59,14 @@ async function readEc2(key: string, host: Host): Promise<string | undefined> {
 const waitSeconds = 10;
 
 /** From the second request on, the server answers when the value changes. Source: "View and query VM metadata". */
-function gceReader(key: string, host: Host): ReadTag {
+function gceReader(key: string, ask: Ask): ReadTag {
   const attribute = `/computeMetadata/v1/instance/attributes/${encodeURIComponent(key)}`;
   const headers = { 'Metadata-Flavor': 'Google' };
   let query = '';
   return async () => {
     const waitMs = query === '' ? 0 : waitSeconds * 1000;
     const path = `${attribute}${query}`;
-    const answer = await ask(host, { method: 'GET', path, headers, timeoutMs: timeoutMs + waitMs });
+    const answer = await ask({ method: 'GET', path, headers, timeoutMs: timeoutMs + waitMs });
     const etag = encodeURIComponent(String(answer?.headers['etag'] ?? ''));
     query = etag === '' ? '' : `?wait_for_change=true&last_etag=${etag}&timeout_sec=${waitSeconds}`;
     return answer?.text;
@@ -73,11 +75,15 @@ function gceReader(key: string, host: Host): ReadTag {
 
 type Answer = Pick<Extract<FetchResult, { kind: 'answer' }>, 'headers'> & { readonly text: string };
 
-async function ask(
-  { net }: Host,
-  request: Pick<HttpRequest, 'method' | 'path' | 'headers' | 'timeoutMs'>,
-): Promise<Answer | undefined> {
-  const response = await net.fetch({ ...request, host: '169.254.169.254', port: 80, maxBytes: 1024 });
+type Request = Pick<HttpRequest, 'method' | 'path' | 'headers' | 'timeoutMs'>;
+
+type Ask = (request: Request) => Promise<Answer | undefined>;
+
+/** IPv4 comes first also on a machine with only IPv6, because it can have a link-local address, and EC2's IPv6 endpoint is optional. */
+async function askServer({ net }: Host, ipv6: string, request: Request): Promise<Answer | undefined> {
+  const fetchFrom = (host: string) => net.fetch({ ...request, host, port: 80, maxBytes: 1024 });
+  let response = await fetchFrom(metadataIpv4);
+  if (response.kind === 'failed' && isIpv6Only(net.addresses())) response = await fetchFrom(ipv6);
   if (response.kind === 'failed' || response.status !== 200) return undefined;
   return { headers: response.headers, text: new TextDecoder().decode(response.body) };
 }
