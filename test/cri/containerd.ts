@@ -22,21 +22,19 @@ export function ctr(...args: readonly string[]): string {
 
 /**
  * Listens on a second socket that leads to containerd. After `cut`, its clients see a runtime that has crashed.
- * @param unanswered the first request with this text is performed, but its client loses the connection
+ * @param onRequest gets each part of a request before containerd does
  */
-export async function startRelay(unanswered?: string): Promise<{ readonly path: string; cut(): void }> {
+export async function startRelay(
+  onRequest: (chunk: Buffer, client: Socket) => void = () => {},
+): Promise<{ readonly path: string; cut(): void }> {
   const path = join(layout.run, 'relay.sock');
   const sockets: Socket[] = [];
-  let wanted = unanswered;
   const server = createServer((client) => {
     const upstream = connect(layout.containerdSocket);
-    sockets.push(client, upstream);
+    // A killed client resets its connection.
+    for (const socket of [client, upstream]) sockets.push(socket.on('error', () => {}));
+    client.on('data', (chunk: Buffer) => onRequest(chunk, client));
     client.pipe(upstream, { end: false }).pipe(client);
-    client.on('data', (chunk) => {
-      if (wanted === undefined || !chunk.includes(wanted)) return;
-      wanted = undefined;
-      client.destroy();
-    });
   });
   await once(server.listen(path), 'listening');
   const cut = () => {

@@ -1,7 +1,19 @@
 // Tests `fairway pod run --runtime cri` as a program with containerd: the environment of containers, and that all
 // sandboxes are removed.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { echoMs } from '../../src/cli/shared/stop-signal.ts';
 import { type RunningPods, runPods } from '../process/run.ts';
@@ -111,13 +123,50 @@ test('a run that has lost its runtime ends at the second Ctrl-C, and says how to
 });
 
 test('a sandbox whose creation got no answer does not block the next attempt', async () => {
-  const relay = await startRelay('_unanswered_');
+  let isFirst = true;
+  const relay = await startRelay((chunk, client) => {
+    if (!isFirst || !chunk.includes('_unanswered_')) return;
+    isFirst = false;
+    client.destroy();
+  });
   const pod = podOf('unanswered', 'exit 0', { restartPolicy: 'Never' });
   const run = runPods(pod, ['--runtime', 'cri', '--endpoint', `unix://${relay.path}`]);
   assert.equal(await run.ended, 0, run.stderr());
   assert.match(run.stdout() + run.stderr(), /FailedCreatePodSandBox/);
   assertNoContainers();
   relay.cut();
+  run.remove();
+});
+
+test('a subPath that becomes a link after its check does not lead out of the volume', async (t) => {
+  const { folder, pod } = withSubPaths(t);
+  const relay = await startRelay((chunk) => {
+    if (!chunk.includes('/sub-folder')) return;
+    renameSync(join(folder, 'volume/a'), join(folder, 'volume/moved'));
+    symlinkSync(join(folder, 'outside'), join(folder, 'volume/a'));
+  });
+  const run = runPods(pod, ['--runtime', 'cri', '--endpoint', `unix://${relay.path}`]);
+  const status = await run.ended;
+  relay.cut();
+  assert.equal(status, 0, run.stderr());
+  assert.match(run.stdout() + run.stderr(), /\| inside inside$/m);
+  assert.deepEqual([subPathMounts(), readdirSync(join(folder, 'volume/moved'))], [[], ['file']]);
+  run.remove();
+});
+
+test('--clean unmounts the subPaths of a killed run, and keeps their files', async (t) => {
+  const { folder, pod } = withSubPaths(t);
+  const relay = await startRelay((chunk) => {
+    if (!chunk.includes('/sub-folder')) return;
+    run.child.kill('SIGKILL');
+    relay.cut();
+  });
+  const run = runPods(pod, ['--runtime', 'cri', '--endpoint', `unix://${relay.path}`]);
+  await run.ended;
+  assert.equal(subPathMounts().length, 2);
+  assert.equal(run.fairway('run', ...flags, '--clean').status, 0);
+  assert.deepEqual([subPathMounts(), readdirSync(join(folder, 'volume/a'))], [[], ['file']]);
+  assertNoContainers();
   run.remove();
 });
 
@@ -225,6 +274,27 @@ function podOf(
 ): object {
   const container = { name: 'main', image, imagePullPolicy: 'Never', command: ['sh', '-c', script], ...main };
   return { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec: { ...spec, containers: [container] } };
+}
+
+/** A pod that prints `volume/a/file` twice: from a subPath that is a folder, and from one that is a file. */
+function withSubPaths(t: TestContext): { readonly folder: string; readonly pod: object } {
+  const folder = mkdtempSync(join(tmpdir(), 'fairway-sub-paths-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  for (const [path, text] of Object.entries({ 'volume/a': 'inside', outside: 'outside' })) {
+    mkdirSync(join(folder, path), { recursive: true });
+    writeFileSync(join(folder, path, 'file'), text);
+  }
+  const volumeMounts = [
+    { name: 'data', mountPath: '/sub-folder', subPath: 'a' },
+    { name: 'data', mountPath: '/sub-file', subPath: 'a/file' },
+  ];
+  const volumes = [{ name: 'data', hostPath: { path: join(folder, 'volume') } }];
+  const script = 'echo $(cat /sub-folder/file) $(cat /sub-file)';
+  return { folder, pod: podOf('sub-paths', script, { restartPolicy: 'Never', volumes, main: { volumeMounts } }) };
+}
+
+function subPathMounts(): readonly string[] {
+  return readFileSync('/proc/self/mounts', 'utf8').match(/\S+\/sub-paths\/\S+/g) ?? [];
 }
 
 async function interruptTwice(run: RunningPods): Promise<void> {

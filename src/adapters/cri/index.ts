@@ -16,6 +16,7 @@ import { RuntimeService } from './generated/api_pb.js';
 import { Relist } from './relist.ts';
 import { CriPod } from './runtime.ts';
 import { type Cleaned, labelsOf, removeAllOf, removeLeftovers } from './sandboxes.ts';
+import { removeEndedSubPaths, subPathMounts } from './sub-paths.ts';
 
 export interface CriNodeOptions {
   /** The path of the runtime's unix socket. */
@@ -63,6 +64,7 @@ export async function criNode(options: CriNodeOptions): Promise<PodNode> {
         labels,
         folders: foldersOfPod(folders, pod.uid),
         logFolder,
+        subPathMounts: () => subPathMounts(options.folders),
         onClosed,
       });
       open.add(created);
@@ -93,6 +95,7 @@ async function prepare(client: CriClient, { socket, folders }: Omit<CriNodeOptio
     const missing = status?.conditions.filter((condition) => !condition.status && required.has(condition.type)) ?? [];
     if (missing.length > 0)
       throw new Error(missing.map(({ type, message }) => `${type} is false: ${message}`).join('; '));
+    removeEndedSubPaths(folders);
     removeEndedRuns(folders);
     return { cleaned: await removeLeftovers(client), version: `${runtimeName} ${runtimeVersion}` };
   } catch (cause) {

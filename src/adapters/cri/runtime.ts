@@ -27,6 +27,7 @@ import { LogFollower } from './log-follower.ts';
 import type { ContainerEnd, Relist } from './relist.ts';
 import { resourcesOf } from './resources.ts';
 import { removeSandbox, removeUnknown } from './sandboxes.ts';
+import type { SubPathMounts } from './sub-paths.ts';
 
 export interface CriPodOptions {
   readonly client: CriClient;
@@ -39,6 +40,7 @@ export interface CriPodOptions {
   readonly folders: Folders;
   /** The pod's folder for logs; kept. */
   readonly logFolder: string;
+  readonly subPathMounts: () => SubPathMounts;
   readonly onClosed: () => void;
 }
 
@@ -194,9 +196,11 @@ export class CriPod implements PodRuntime {
     if (sandbox === undefined) return failed('CreateContainerError', `sandbox ${effect.sandbox} is gone`);
     const config = this.#pod.configure(container, sandbox.ip, await readImageUser(client, container.image));
     if (!config.found) return failed('CreateContainerConfigError', config.message);
+    using subPaths = this.#options.subPathMounts();
     let containerId: string;
     try {
-      containerId = await this.#create(effect, sandbox, config.value);
+      const volumes = bindMounts(this.#volumes, config.value.mounts, subPaths.add);
+      containerId = await this.#create(effect, sandbox, config.value, volumes);
     } catch (error) {
       return failed('CreateContainerError', error instanceof Error ? error.message : String(error));
     }
@@ -212,7 +216,12 @@ export class CriPod implements PodRuntime {
     return { kind: 'started', call, containerID: `containerd://${containerId}` };
   }
 
-  async #create(effect: Effect<'startContainer'>, sandbox: Sandbox, config: ContainerConfig): Promise<string> {
+  async #create(
+    effect: Effect<'startContainer'>,
+    sandbox: Sandbox,
+    config: ContainerConfig,
+    volumes: readonly BindMount[],
+  ): Promise<string> {
     const { instance, container, restartCount } = effect;
     const { client, labels } = this.#options;
     mkdirSync(dirname(this.logFile(container.name, restartCount)), { recursive: true });
@@ -225,7 +234,7 @@ export class CriPod implements PodRuntime {
         container,
         attempt: Number(instance.slice(instance.lastIndexOf('/') + 1)),
         restartCount,
-        mounts: [...this.#mountsOf(effect, sandbox, config), ...runningFiles.mounts],
+        mounts: [...this.#mountsOf(effect, sandbox, volumes), ...runningFiles.mounts],
         labels,
         targetId: [...this.#runs.values()].findLast((run) => run.container.name === target)?.id,
       },
@@ -234,8 +243,12 @@ export class CriPod implements PodRuntime {
     return (await client.call(service.createContainer, creation)).containerId;
   }
 
-  #mountsOf({ instance, container }: Effect<'startContainer'>, { ip }: Sandbox, config: ContainerConfig): BindMount[] {
-    const mounts = [...bindMounts(this.#volumes, config.mounts)];
+  #mountsOf(
+    { instance, container }: Effect<'startContainer'>,
+    { ip }: Sandbox,
+    volumes: readonly BindMount[],
+  ): BindMount[] {
+    const mounts = [...volumes];
     const folder = this.#folderOf(instance);
     mounts.push(createTerminationLog(folder, container));
     if (!this.#pod.hostNetwork && mounts.every(({ target }) => target !== '/etc/hosts')) {

@@ -1,8 +1,20 @@
 // Creates a pod's volumes as directories below the pod's folder. A hostPath is mounted directly.
-import { chmodSync, chownSync, existsSync, mkdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { VolumeMount, VolumePlan } from '../../core/pod/container/index.ts';
 import type { PodOnNode } from '../../ports/pod-node.ts';
+import { realPathBelow } from '../node/path-below.ts';
 import type { Folders } from './run-folders.ts';
 
 export interface BindMount {
@@ -26,13 +38,26 @@ export function writeVolumes({ state, memory }: Folders, pod: Pick<PodOnNode, 'v
   );
 }
 
-/** The bind mounts of a container. A missing subPath is created as a directory with the mode of its volume. */
-export function bindMounts(volumes: Volumes, mounts: readonly VolumeMount[]): readonly BindMount[] {
+/**
+ * The bind mounts of a container. A missing subPath is created as a directory with the mode of its volume.
+ * @param sourceOf gets the file descriptor of a subPath, which is closed afterwards
+ */
+export function bindMounts(
+  volumes: Volumes,
+  mounts: readonly VolumeMount[],
+  sourceOf = pathOfOpen,
+): readonly BindMount[] {
   return mounts.map(({ volume, mountPath, subPath, readOnly }) => {
     const path = volumes.get(volume) ?? '';
     // As containerd does for a hostPath without a type.
     if (!existsSync(path)) mkdirSync(path, { recursive: true });
-    return { source: subPath === undefined ? path : subPathIn(path, subPath), target: mountPath, readOnly };
+    if (subPath === undefined) return { source: path, target: mountPath, readOnly };
+    const open = openSubPath(path, subPath);
+    try {
+      return { source: sourceOf(open), target: mountPath, readOnly };
+    } finally {
+      closeSync(open);
+    }
   });
 }
 
@@ -83,17 +108,34 @@ function hostPath(path: string, type: string): string {
   return path;
 }
 
-/** Throws if symbolic links lead out of the volume. */
-function subPathIn(volume: string, subPath: string): string {
-  let path = realpathSync(volume);
-  for (const name of subPath.split('/').filter((part) => part !== '' && part !== '.')) {
-    const next = join(path, name);
-    if (!existsSync(next)) {
-      mkdirSync(next);
-      chmodSync(next, statSync(volume).mode);
+/** Linux's O_PATH, which opens a pipe or a device without any effect on it. */
+const onlyPath = 0o10000000;
+
+/**
+ * Returns a file descriptor. Throws if symbolic links lead out of the volume. Each name is looked up in its open folder and
+ * checked when it is open, because a running container can replace it at any time.
+ */
+function openSubPath(volume: string, subPath: string): number {
+  let open = openSync(volume, onlyPath);
+  const root = pathOfOpen(open);
+  try {
+    for (const name of subPath.split('/').filter((part) => part !== '' && part !== '.')) {
+      const folder = open;
+      const next = `${linkTo(folder)}/${name}`;
+      const isNew = !existsSync(next);
+      if (isNew) mkdirSync(next);
+      open = openSync(next, onlyPath);
+      closeSync(folder);
+      if (realPathBelow(root, pathOfOpen(open)) === undefined) throw new Error(`subPath ${subPath} leaves its volume`);
+      if (isNew) chmodSync(linkTo(open), statSync(volume).mode);
     }
-    path = realpathSync(next);
-    if (!`${path}/`.startsWith(`${realpathSync(volume)}/`)) throw new Error(`subPath ${subPath} leaves its volume`);
+    return open;
+  } catch (error) {
+    closeSync(open);
+    throw error;
   }
-  return path;
 }
+
+const linkTo = (descriptor: number): string => `/proc/self/fd/${descriptor}`;
+
+const pathOfOpen = (descriptor: number): string => readlinkSync(linkTo(descriptor));
