@@ -1,7 +1,5 @@
 // Renders the ConfigMaps of an Istio revision from the chart in Istio's Go module: the configuration of its injector.
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   GoFunction,
@@ -14,6 +12,7 @@ import {
 } from '../../src/core/formats/gotemplate/index.ts';
 import { readYaml } from '../../src/core/formats/yaml/index.ts';
 import type { InjectorTexts } from '../../src/core/sidecar/inject/index.ts';
+import { goSource } from '../rig/build.ts';
 
 export interface ChartOptions {
   /** Helm values as in `--set`: PATH=VALUE. */
@@ -27,19 +26,11 @@ interface Data {
   [key: string]: unknown;
 }
 
-const module = 'istio.io/istio';
 const chart = 'manifests/charts/istio-control/istio-discovery';
 
-/** The folder of Istio's sources. @param goMod a go.mod that contains the version */
-export function istioSource(goMod: string = join(import.meta.dirname, '../go.mod')): string {
-  const version = new RegExp(`${module} (v\\S+)`).exec(readFileSync(goMod, 'utf8'))?.[1];
-  const run = spawnSync('go', ['mod', 'download', '-json', `${module}@${version}`], {
-    cwd: tmpdir(),
-    encoding: 'utf8',
-  });
-  if (run.status !== 0)
-    throw new Error(`go mod download ${module}@${version} failed: ${run.stderr || run.error?.message}`);
-  return (JSON.parse(run.stdout) as { Dir: string }).Dir;
+/** The folder of Istio's sources. @param goMod the path of a go.mod with another version than that of the tests */
+export function istioSource(goMod?: string): string {
+  return goSource('istio.io/istio', goMod && readFileSync(goMod, 'utf8'));
 }
 
 /** The texts of a revision's ConfigMaps. */

@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { layout } from './layout.ts';
 import { say, sh, succeeds } from './shell.ts';
@@ -82,9 +83,14 @@ export function goProgram(folder: string): string {
   return program;
 }
 
-/** The folder with the sources of a Go module that a build has downloaded, such as `istio.io/istio`. */
-export function goSource(path: string): string {
-  return sh('go', ['list', '-m', '-f', '{{.Dir}}', path], { cwd: layout.goModule }).trim();
+/**
+ * Downloads a Go module, such as `istio.io/istio`, and returns the folder with its sources.
+ * @param versions the text of a go.mod that requires the module
+ */
+export function goSource(path: string, versions = goMod()): string {
+  const version = new RegExp(`${RegExp.escape(path)} (v\\S+)`).exec(versions)?.[1];
+  const found = sh('go', ['mod', 'download', '-json', `${path}@${version}`], { cwd: tmpdir() });
+  return (JSON.parse(found) as { Dir: string }).Dir;
 }
 
 /** The text of ../go.mod. */
