@@ -306,7 +306,7 @@ for (const [what, edit] of Object.entries({
   pause: { isPaused: true },
   freeze: { mover: { ...defaultMover, freezes: [{ fromMs: 0, toMs: Date.UTC(9999, 0) }] } },
   revert: { targetOf: () => '1-1' },
-}))
+})) {
   test(`a ${what} that begins during the list stops the updates of that pass`, async () => {
     const context = new Simulation(4).context(async (perform) => perform());
     let isListed = false;
@@ -316,6 +316,26 @@ for (const [what, edit] of Object.entries({
     const cloud = { list, setTags };
     assert.deepEqual(await runPass({ ...context, cloud, readRules }, new AbortController().signal), []);
   });
+
+  test(`a ${what} that begins during the writes stops the updates after five machines`, async () => {
+    const context = new Simulation(0).context(async (perform) => perform());
+    const [first = assert.fail()] = await context.cloud.list();
+    const machines = Array.from({ length: 20 }, (_, i) => ({
+      ...first,
+      id: `vm-${i}`,
+      tags: { ...first.tags, [tagKeys.group]: `shop/web-${i}` },
+    }));
+    const countBegun = async (change: object): Promise<number> => {
+      let begun = 0;
+      const setTags = async (_id: string, tags: Tags) => void (tagKeys.revision in tags && begun++);
+      const readRules = async () => ({ ...(await context.readRules()), slotOf: () => 0, ...(begun > 0 && change) });
+      const cloud = { list: async () => machines, setTags };
+      await runPass({ ...context, cloud, readRules }, new AbortController().signal);
+      return begun;
+    };
+    assert.deepEqual([await countBegun({}), await countBegun(edit)], [20, 5]);
+  });
+}
 
 test('a group whose roll-out cannot be recorded is stuck', async () => {
   const context = new Simulation(0).context(async (perform) => perform());

@@ -1,6 +1,7 @@
 // One pass of mxrc: observes all machines, and changes the tags that core has chosen.
 import type { MachineState } from '../../../core/progress/index.ts';
 import { savedMachines } from '../../../core/progress/moves/index.ts';
+import { mayBeginUpdates } from '../../../core/rollout/fleet/index.ts';
 import { connectedRevision } from '../../../core/rollout/inventory/index.ts';
 import type { HostReport } from '../../../core/vm/host/index.ts';
 import {
@@ -80,17 +81,27 @@ export async function runPass(
   const machines = observed.machines.map((each) => ({ ...each, rejection: turns.get(each.id) }));
   const observedMs = context.nowMs();
   // A list can take minutes. A pause, a freeze or a revert during that time must stop the updates.
-  const { isPaused = false, mover, targetOf } = await context.readRules();
+  const latest = await context.readRules();
+  const { isPaused = false, mover, targetOf } = latest;
   memory.broken = rememberBroken(memory.broken, machines, rules.targetOf);
   const { changes, problems } = decideUpdates(machines, { ...rules, ...memory.broken, isPaused, mover }, observedMs);
   const waves = machineWaves(machines, rules, observedMs);
   memory.starts = rememberStarts(starts, waves, rules);
   context.onFound?.({ machineWaves: waves, ...reportedMachines(machines, changes, rules) });
   const current = changes.filter(({ machine }) => targetFor(machine, targetOf) === targetFor(machine, rules.targetOf));
-  const { begun, failures } = await writeAll(current, context, { ...memory, leadership, observedMs });
+  const isOutdated = outdatedTest(current, latest, context);
+  const { begun, failures } = await writeAll(current, context, { ...memory, leadership, observedMs, isOutdated });
   memory.failed = new Set(failures.map(({ path }) => path));
   memory.broken = rememberBegun(memory.broken, begun);
   return [...problems, ...failures];
+}
+
+/** Whether a pause, a freeze or a revision for these changes differs from `rules` by now, or cannot be read. */
+function outdatedTest(changes: readonly TagChange[], rules: UpdateRules, { readRules, nowMs }: PassContext) {
+  const summarize = ({ isPaused, mover, targetOf }: UpdateRules): string =>
+    [isPaused, mayBeginUpdates(mover, nowMs()), ...changes.map(({ machine }) => targetFor(machine, targetOf))].join();
+  const summary = summarize(rules);
+  return async (): Promise<boolean> => (await readRules().then(summarize, () => undefined)) !== summary;
 }
 
 function reportedMachines(machines: readonly Machine[], changes: readonly TagChange[], rules: UpdateRules) {

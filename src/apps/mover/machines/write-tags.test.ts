@@ -19,7 +19,12 @@ test('unhealthy machines and rollbacks get their tags before upgrades', async ()
     { ...change('retry', ''), kind: 'retry' as const },
     change('unhealthy', ' unhealthy', { isHealthy: false }),
   ];
-  const writing = { rejected: new Set<string>(), leadership: new AbortController().signal, observedMs: 0 };
+  const writing = {
+    rejected: new Set<string>(),
+    leadership: new AbortController().signal,
+    observedMs: 0,
+    isOutdated: async () => false,
+  };
   await writeAll(changes, { cloud, log, nowMs: () => 0, sleep: () => Promise.resolve() }, writing);
   assert.deepEqual(order, ['unhealthy', 'rollback', 'retry', 'upgrade', 'rejected']);
 });

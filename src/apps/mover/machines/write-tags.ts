@@ -18,6 +18,8 @@ const hints = {
 
 /** EC2 allows an account ten calls of CreateTags per second. */
 const writePauseMs = 200;
+/** A pause takes effect after this many writes at most. Each check sends a request to the API server. */
+const writesPerCheck = 5;
 /** After this time the observed health is too old. The next pass continues. */
 const writingMs = 30_000;
 
@@ -34,14 +36,17 @@ interface Writing {
   readonly failed?: ReadonlySet<string | undefined>;
   readonly leadership: AbortSignal;
   readonly observedMs: number;
+  /** Whether the rules have changed. The next pass then chooses again. */
+  readonly isOutdated: () => Promise<boolean>;
 }
 
 /** Returns a problem for each change that has failed, and the machines whose updates have begun, with their new tags. */
 export async function writeAll(changes: readonly TagChange[], context: Dependencies, writing: Writing) {
-  const { leadership, observedMs } = writing;
+  const { leadership, observedMs, isOutdated } = writing;
   const writes: Promise<UpdateProblem | undefined>[] = [];
   const sorted = changes.toSorted((a, b) => rankOf(a) - rankOf(b));
-  for (const change of sorted) {
+  for (const [i, change] of sorted.entries()) {
+    if (i > 0 && i % writesPerCheck === 0 && (await isOutdated())) break;
     if (leadership.aborted || context.nowMs() - observedMs > writingMs) break;
     writes.push(write(change, context, writing));
     await context.sleep(writePauseMs);
