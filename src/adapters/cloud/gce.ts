@@ -93,8 +93,11 @@ async function setMetadata(call: Call, id: string, tags: Tags, signal: AbortSign
     (error: unknown) =>
       error instanceof TransientError && error.httpStatus !== undefined ? Promise.reject(error) : unconfirmed(error),
   );
-  while (operation.status !== 'DONE')
+  // `wait` returns at once if the server is overloaded.
+  for (let pauseMs = 0; operation.status !== 'DONE'; pauseMs = Math.min(pauseMs + 1000, 5000)) {
+    await sleep(pauseMs, undefined, { signal }).catch(unconfirmed);
     operation = await call<Operation>(`zones/${zone}/operations/${operation.name}/wait`, signal, {}).catch(unconfirmed);
+  }
   if (operation.error !== undefined) throw new TransientError(JSON.stringify(operation.error));
 }
 
