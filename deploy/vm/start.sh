@@ -56,6 +56,10 @@ runner=$user
 [ "${ISTIO_INBOUND_INTERCEPTION_MODE:-}" != TPROXY ] || runner=root
 as_runner="setpriv --reuid $runner --regid $(id -g "$user") --init-groups"
 
+# Istio's package has no folder for Wasm modules. A proxy that cannot store its module denies all requests.
+modules=${FAIRWAY_WASM_FOLDER:-/var/lib/istio/data}
+! mkdir -m 750 "$modules" 2> /dev/null || chown -h "$user" "$modules"
+
 # A trial works on a copy of the certificates, in its own mount namespace. The old istiod may not trust the trial's new ones.
 if [ "${PROXY_TRIAL:-false}" != false ] && [ -d "${OUTPUT_CERTS:-}" ]; then (
   cd -P "$OUTPUT_CERTS"

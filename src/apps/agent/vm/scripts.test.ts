@@ -14,7 +14,7 @@ after(() => rmSync(folder, { recursive: true }));
 cpSync('deploy/vm', folder, { recursive: true });
 writeFileSync(join(folder, 'discovery-address'), 'mesh.test:15012 \n');
 const stubs = {
-  chown: '',
+  chown: 'echo chown "$@"',
   sysctl: 'exit 1',
   setpriv: 'env; ls -ld .; readlink var/run/secrets/*; echo "$@"',
   agent: 'echo "$@"',
@@ -73,6 +73,21 @@ test('start.sh keeps WebSockets only with an Envoy that knows the flag for it', 
     );
   };
   assert.deepEqual([isSet('\0use_connection_event_drain\0'), isSet('\0')], [true, false]);
+});
+
+test('start.sh and fairway-agent.service create a missing folder for Wasm modules, and do not change one that exists', () => {
+  const modules = join(folder, 'modules');
+  const env = { PATH: `${folder}:${process.env['PATH']}`, ENVOY_USER: 'root', FAIRWAY_WASM_FOLDER: modules, ...ports };
+  const [inUnit = ''] =
+    /(?<=^ExecStartPre=-\+).*istio\/data.*/m.exec(readFileSync('deploy/vm/fairway-agent.service', 'utf8')) ?? [];
+  for (const args of [[join(folder, 'start.sh')], ['-c', inUnit.replaceAll('/var/lib/istio/data', modules)]]) {
+    const setsOwner = (): boolean => {
+      const { stdout } = spawnSync('/bin/sh', args, { cwd: mkdtempSync(join(folder, 'slot-')), env, encoding: 'utf8' });
+      return /^chown -h \S+ \S+\/modules$/m.test(stdout);
+    };
+    assert.deepEqual([setsOwner(), setsOwner()], [true, false]);
+    rmSync(modules, { recursive: true });
+  }
 });
 
 test("mxagent's unit reads Istio's settings as a shell does", () => {

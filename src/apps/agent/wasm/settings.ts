@@ -9,7 +9,7 @@ export const wasmRows = {
   }),
   wasmFolder: text('/var/lib/istio/data', {
     env: 'FAIRWAY_WASM_FOLDER',
-    doc: 'folder for Wasm modules. The proxy image and the VM package create the default one',
+    doc: 'folder for Wasm modules. In a pod, the default one is a volume. On a VM, start.sh or fairway-agent.service creates it',
   }),
   wasmInsecureRegistries: text('', {
     env: 'WASM_INSECURE_REGISTRIES',
