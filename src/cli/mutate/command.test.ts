@@ -333,6 +333,8 @@ test('--stamp uses the last commit that changed the file, or its merge', async (
   symlinkSync('.', join(cwd, 'here'));
   for (const path of ['link.yaml', 'here/a.yaml'])
     assert.match((await capture([...revision, '--stamp', path], { cwd })).stdout, /stamped-at: "2026-04-01T/, path);
+  writeFileSync(join(cwd, '[ab].yaml'), deployment);
+  assert.match((await capture([...revision, '--stamp', '[ab].yaml'], { cwd })).stderr, /no commit has touched/);
 });
 
 test('`..` after a link means the parent of its target', async () => {

@@ -34,7 +34,7 @@ function withTarget(path: string, top: string): readonly string[] {
 }
 
 function git(args: readonly string[], cwd: string): string {
-  return execFileSync('git', [...safeFlags, ...args], {
+  return execFileSync('git', [...safeFlags, '--literal-pathspecs', ...args], {
     cwd,
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe'],
