@@ -76,13 +76,14 @@ for (const variant of ['DELTA_GRPC', 'GRPC'] as const) {
       const standIn = await admin(dumpPath);
       plane.set(wasmFilter(`${modules}/none.wasm`, 3));
       await statusIs(scene, 200);
+      const current: ReadAdmin = (path, onLines) => admin(path).then(onLines);
+      const denying: ReadAdmin = async (path, onLines) => onLines(path.includes('ecds') ? standIn : await admin(path));
+      assert.match((await findDefect({ old: current, fresh: denying })) ?? '', /Wasm module/);
       plane.set(wasmFilter(`${modules}/m.wasm`, 2));
       await until('Envoy has the file', async () => (await admin(dumpPath)).includes('"filename": "modules/'));
       await statusIs(scene, 200);
-      const old: ReadAdmin = (path, onLines) => admin(path).then(onLines);
-      const fresh: ReadAdmin = async (path, onLines) => onLines(path.includes('ecds') ? standIn : await admin(path));
-      assert.match((await findDefect({ old, fresh })) ?? '', /cannot download or load a Wasm module/);
-      assert.equal(await findDefect({ old, fresh: old }), undefined);
+      assert.match((await findDefect({ old: current, fresh: denying })) ?? '', /cannot download or load a Wasm module/);
+      assert.equal(await findDefect({ old: current, fresh: current }), undefined);
       plane.set(extension(filter, wasmType, encode()));
       await until('the rejection', () =>
         plane.acknowledgements.some(({ error }) => error?.includes('has neither a remote nor a local module') === true),

@@ -203,6 +203,28 @@ for (const [what, before, second] of [
     assert.equal(await findDefect({ old, fresh: old }), undefined);
   });
 
+const standIn = (action: 'allow' | 'deny'): string => `${rbac}",\n"rules_stat_prefix": "wasm-default-${action}`;
+const listening = { '/listeners': 'virtualInbound::0.0.0.0:15006\n' };
+const onlyFilter = (type: string) => ({ ecds_filters: `{\n"@type": "envoy.extensions.filters.http.${type}"\n` });
+
+for (const [what, answers] of Object.entries({
+  'is not downloaded': onlyFilter(standIn('deny')),
+  'is not loaded': onlyFilter(wasm),
+  'is not downloaded for a listener': { fetch_failures: 'wasm.remote_load_fetch_failures: 1\n' },
+  'is not loaded for a listener': { fetch_successes: 'wasm.remote_load_fetch_successes: 1\n' },
+}))
+  test(`it is a defect if the first Wasm module ${what}, unless the old proxy may have the same defect`, async () => {
+    const fresh = envoy({ ...listening, ...answers });
+    assert.match((await findDefect({ old: envoy(listening), fresh })) ?? '', /Wasm module/);
+    for (const old of [fresh, silent]) assert.equal(await findDefect({ old, fresh }), undefined);
+  });
+
+test('an optional Wasm module that only the new proxy runs does not hide the loss of a required one', async () => {
+  const old = withModules([standIn('allow'), wasm], ['wasm.required']);
+  const fresh = withModules([wasm, standIn('deny')], ['wasm.optional']);
+  assert.match((await findDefect({ old, fresh })) ?? '', /Wasm module/);
+});
+
 test('it is a defect if Envoy has downloaded a Wasm module, but runs none', async () => {
   const downloaded = { fetch_successes: 'wasm.remote_load_fetch_successes: 1\n' };
   const old = envoy({ ...downloaded, v8: 'wasm.envoy.wasm.runtime.v8.active: 3\n' });
