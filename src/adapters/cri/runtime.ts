@@ -50,6 +50,13 @@ interface Sandbox {
   readonly config: SandboxConfig;
 }
 
+/** What the creation of a container needs. */
+interface Start {
+  readonly sandbox: Sandbox;
+  readonly config: ContainerConfig;
+  readonly subPaths: SubPathMounts;
+}
+
 interface Run {
   readonly id: string;
   readonly container: Container;
@@ -59,6 +66,8 @@ interface Run {
 }
 
 const service = RuntimeService.method;
+
+const asError = (error: unknown): Error => (error instanceof Error ? error : new Error(String(error)));
 
 export class CriPod implements PodRuntime {
   readonly #pod: PodOnNode;
@@ -197,31 +206,22 @@ export class CriPod implements PodRuntime {
     const config = this.#pod.configure(container, sandbox.ip, await readImageUser(client, container.image));
     if (!config.found) return failed('CreateContainerConfigError', config.message);
     using subPaths = this.#options.subPathMounts();
-    let containerId: string;
-    try {
-      const volumes = bindMounts(this.#volumes, config.value.mounts, subPaths.add);
-      containerId = await this.#create(effect, sandbox, config.value, volumes);
-    } catch (error) {
-      return failed('CreateContainerError', error instanceof Error ? error.message : String(error));
-    }
+    const containerId = await this.#create(effect, { sandbox, config: config.value, subPaths }).catch(asError);
+    if (containerId instanceof Error) return failed('CreateContainerError', containerId.message);
     this.#containerIds.set(instance, containerId);
     this.#runningFiles.add(container.name);
     try {
       await client.call(service.startContainer, { containerId });
     } catch (error) {
       this.#runningFiles.remove(container.name);
-      return failed('RunContainerError', error instanceof Error ? error.message : String(error));
+      return failed('RunContainerError', asError(error).message);
     }
     this.#follow(effect, { id: containerId, container, podIP: sandbox.ip }, deliver);
     return { kind: 'started', call, containerID: `containerd://${containerId}` };
   }
 
-  async #create(
-    effect: Effect<'startContainer'>,
-    sandbox: Sandbox,
-    config: ContainerConfig,
-    volumes: readonly BindMount[],
-  ): Promise<string> {
+  async #create(effect: Effect<'startContainer'>, start: Start): Promise<string> {
+    const { sandbox, config } = start;
     const { instance, container, restartCount } = effect;
     const { client, labels } = this.#options;
     mkdirSync(dirname(this.logFile(container.name, restartCount)), { recursive: true });
@@ -234,7 +234,7 @@ export class CriPod implements PodRuntime {
         container,
         attempt: Number(instance.slice(instance.lastIndexOf('/') + 1)),
         restartCount,
-        mounts: [...this.#mountsOf(effect, sandbox, volumes), ...runningFiles.mounts],
+        mounts: [...this.#mountsOf(effect, start), ...runningFiles.mounts],
         labels,
         targetId: [...this.#runs.values()].findLast((run) => run.container.name === target)?.id,
       },
@@ -243,12 +243,9 @@ export class CriPod implements PodRuntime {
     return (await client.call(service.createContainer, creation)).containerId;
   }
 
-  #mountsOf(
-    { instance, container }: Effect<'startContainer'>,
-    { ip }: Sandbox,
-    volumes: readonly BindMount[],
-  ): BindMount[] {
-    const mounts = [...volumes];
+  #mountsOf({ instance, container }: Effect<'startContainer'>, { sandbox, config, subPaths }: Start): BindMount[] {
+    const { ip } = sandbox;
+    const mounts = [...bindMounts(this.#volumes, config.mounts, subPaths.add)];
     const folder = this.#folderOf(instance);
     mounts.push(createTerminationLog(folder, container));
     if (!this.#pod.hostNetwork && mounts.every(({ target }) => target !== '/etc/hosts')) {
