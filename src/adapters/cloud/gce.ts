@@ -4,6 +4,7 @@ import { TransientError } from '../../core/std/errors.ts';
 import { isBusyOrFailing } from '../../core/std/is-busy-or-failing.ts';
 import { type CloudMachine, type Tags, tagKeys } from '../../core/vm/updates/index.ts';
 import type { Cloud } from '../../ports/cloud.ts';
+import { readUpTo } from '../node/read-up-to.ts';
 
 interface Instance {
   readonly name: string;
@@ -53,16 +54,26 @@ export function gceCloud(project: string, env: Readonly<Record<string, string | 
 
 async function listMachines(call: Call): Promise<readonly CloudMachine[]> {
   const fields = 'nextPageToken,unreachables,items/*/instances(name,zone,metadata,networkInterfaces)';
-  // A page has all metadata of its instances, up to 512 KB for each.
   const query = new URLSearchParams({ filter: 'status = RUNNING', fields, maxResults: '100' });
   const machines: CloudMachine[] = [];
   for (;;) {
-    const signal = AbortSignal.timeout(120_000);
-    const { items = {}, nextPageToken, unreachables = [] } = await call<Page>(`aggregated/instances?${query}`, signal);
+    const { items = {}, nextPageToken, unreachables = [] } = await readPage(call, query);
     if (unreachables.length > 0) throw new TransientError(`no answer from ${unreachables.join(', ')}`);
     machines.push(...Object.values(items).flatMap(({ instances = [] }) => instances.map(machineOf)));
     if (nextPageToken === undefined) return machines.filter(({ tags }) => tagKeys.group in tags);
     query.set('pageToken', nextPageToken);
+  }
+}
+
+/** A page has all metadata of its instances, up to 3 MB of JSON for each. If it is too long, this lowers `maxResults` in the query. */
+async function readPage(call: Call, query: URLSearchParams): Promise<Page> {
+  try {
+    return await call<Page>(`aggregated/instances?${query}`, AbortSignal.timeout(120_000));
+  } catch (error) {
+    const fewer = Math.floor(Number(query.get('maxResults')) / 4);
+    if (!(error instanceof RangeError) || fewer === 0) throw error;
+    query.set('maxResults', String(fewer));
+    return await readPage(call, query);
   }
 }
 
@@ -116,13 +127,22 @@ function unconfirmed(error: unknown): never {
 async function send<T>(url: string, request: RequestInit & { readonly signal: AbortSignal }): Promise<T> {
   for (let pauseMs = 250; ; pauseMs *= 2) {
     const response = await fetch(url, request).catch(rethrowWithHost(url));
-    const text = await response.text();
+    const text = await textOf(response);
     if (response.ok) return JSON.parse(text) as T;
     const mayRetry = isBusyOrFailing(response.status) || text.includes('rateLimitExceeded');
     if (!mayRetry || pauseMs > 8000)
       throw new TransientError(`HTTP ${response.status}: ${text.slice(0, 300)}`, { httpStatus: response.status });
     await sleep(pauseMs, undefined, { signal: request.signal });
   }
+}
+
+const maxAnswerBytes = 16 * 2 ** 20;
+
+/** @throws RangeError if the answer is too long */
+async function textOf({ body }: Response): Promise<string> {
+  const chunks = body === null ? [] : await readUpTo(body, maxAnswerBytes);
+  if (chunks === undefined) throw new RangeError(`the answer is longer than ${maxAnswerBytes} bytes`);
+  return Buffer.concat(chunks).toString('utf8');
 }
 
 /** A failed connection is a TypeError that says only "fetch failed". Other errors, such as a time-out, keep their class. */
