@@ -75,33 +75,46 @@ export async function runPass(
 ): Promise<readonly UpdateProblem[]> {
   const { starts = new Map() } = memory;
   const rules = { ...(await context.readRules()), lastStartMs: startFinder(starts) };
-  const turns = new Map(Array.from(memory.rejected, (id, i) => [id, i + 1]));
   const observed = await observeMachines(context, rules, context.nowMs(), memory.crashes);
   memory.crashes = observed.crashes;
-  const machines = observed.machines.map((each) => ({ ...each, rejection: turns.get(each.id) }));
+  const machines = withRejections(observed.machines, memory);
   const observedMs = context.nowMs();
   // A list can take minutes. A pause, a freeze or a revert during that time must stop the updates.
   const latest = await context.readRules();
-  const { isPaused = false, mover, targetOf } = latest;
+  const { isPaused = false, mover } = latest;
   memory.broken = rememberBroken(memory.broken, machines, rules.targetOf);
   const { changes, problems } = decideUpdates(machines, { ...rules, ...memory.broken, isPaused, mover }, observedMs);
   const waves = machineWaves(machines, rules, observedMs);
   memory.starts = rememberStarts(starts, waves, rules);
   context.onFound?.({ machineWaves: waves, ...reportedMachines(machines, changes, rules) });
-  const current = changes.filter(({ machine }) => targetFor(machine, targetOf) === targetFor(machine, rules.targetOf));
-  const isOutdated = outdatedTest(current, latest, context);
+  const { current, isOutdated } = currentChanges(changes, { rules, latest }, context);
   const { begun, failures } = await writeAll(current, context, { ...memory, leadership, observedMs, isOutdated });
   memory.failed = new Set(failures.map(({ path }) => path));
   memory.broken = rememberBegun(memory.broken, begun);
   return [...problems, ...failures];
 }
 
-/** Whether a pause, a freeze or a revision for these changes differs from `rules` by now, or cannot be read. */
-function outdatedTest(changes: readonly TagChange[], rules: UpdateRules, { readRules, nowMs }: PassContext) {
+function withRejections(machines: readonly Machine[], { rejected }: PassMemory): readonly Machine[] {
+  const turns = new Map(Array.from(rejected, (id, i) => [id, i + 1]));
+  return machines.map((each) => ({ ...each, rejection: turns.get(each.id) }));
+}
+
+/**
+ * The changes whose revision is the same in both rules. They are outdated when a pause, a freeze or one of their revisions
+ * changes later, or when the rules cannot be read.
+ */
+function currentChanges(
+  changes: readonly TagChange[],
+  { rules, latest }: Readonly<Record<'rules' | 'latest', UpdateRules>>,
+  { readRules, nowMs }: PassContext,
+) {
+  const current = changes.filter(
+    ({ machine }) => targetFor(machine, latest.targetOf) === targetFor(machine, rules.targetOf),
+  );
   const summarize = ({ isPaused, mover, targetOf }: UpdateRules): string =>
-    [isPaused, mayBeginUpdates(mover, nowMs()), ...changes.map(({ machine }) => targetFor(machine, targetOf))].join();
-  const summary = summarize(rules);
-  return async (): Promise<boolean> => (await readRules().then(summarize, () => undefined)) !== summary;
+    [isPaused, mayBeginUpdates(mover, nowMs()), ...current.map(({ machine }) => targetFor(machine, targetOf))].join();
+  const summary = summarize(latest);
+  return { current, isOutdated: async () => (await readRules().then(summarize, () => undefined)) !== summary };
 }
 
 function reportedMachines(machines: readonly Machine[], changes: readonly TagChange[], rules: UpdateRules) {
