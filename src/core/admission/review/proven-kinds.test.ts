@@ -12,7 +12,7 @@ const night = record('CronJob', 'night');
 const firstRun = record('Job', 'manual', { controller: night });
 
 function podOf(owner: OwnerRecord, list: string, more: object = {}) {
-  const ownerReferences = [{ ...owner, apiVersion: `${owner.group}/v1`, controller: true }];
+  const ownerReferences = [{ ...owner, apiVersion: owner.group === '' ? 'v1' : `${owner.group}/v1`, controller: true }];
   const annotations = { 'sidecar.istio.io/status': JSON.stringify({ [list]: ['istio-proxy'] }) };
   return { metadata: { namespace: 'shop', ownerReferences, annotations, ...more } };
 }
@@ -40,6 +40,23 @@ for (const [name, pods, isNative] of [
     const { kinds, of } = start(db);
     for (const pod of pods) kinds.put(pod);
     assert.equal(of(db)?.isNative, isNative);
+  });
+
+for (const [group, kind, isProven] of [
+  ['apps', 'ReplicaSet', true],
+  ['apps', 'StatefulSet', true],
+  ['apps', 'DaemonSet', true],
+  ['batch', 'Job', true],
+  ['', 'ReplicationController', true],
+  ['', 'Pod', false],
+  ['apps.kruise.io', 'CloneSet', false],
+] as const)
+  test(`a pod of a ${kind} proves ${isProven ? 'its kind and its revision' : 'nothing'}`, () => {
+    const owner = record(kind, 'web', { group });
+    const { kinds, of } = start(owner);
+    kinds.put(podOf(owner, 'containers'));
+    const found = [of(owner)?.isNative, kinds.revisionsOf({ ...owner, templateHash: '' }).running];
+    assert.deepEqual(found, isProven ? [false, 'default'] : [undefined, undefined]);
   });
 
 test('a pod can arrive before its owner', () => {

@@ -55,8 +55,6 @@ export interface KnownOwners {
   readonly synced: () => boolean;
 }
 
-/** Other controllers can have several templates. */
-const groups = ['apps', 'batch'];
 const leastLimit = 1000;
 
 /** Removes the entries of deleted and invented owners whenever the number of entries has doubled. */
@@ -148,7 +146,7 @@ function proofOf(pod: unknown): Proof | undefined {
   const controller = controllerOf(metadata);
   const annotations = textMap(metadata['annotations']);
   const isNative = hasNativeSidecar({ annotations });
-  if (controller === undefined || !groups.includes(controller.group) || isNative === undefined) return undefined;
+  if (controller === undefined || !hasOneTemplate(controller) || isNative === undefined) return undefined;
   const started = validRevisionName(injectedRevision({ annotations }) ?? '');
   return {
     namespace: textAt(metadata, 'namespace') ?? '',
@@ -164,6 +162,11 @@ function proofOf(pod: unknown): Proof | undefined {
     podUid: textAt(metadata, 'uid') ?? '',
     isMoved: movedProxyKey in annotations,
   };
+}
+
+/** Other controllers can have several templates: custom kinds, and Pods and Nodes as owners. */
+function hasOneTemplate({ group, kind }: OwnerReference): boolean {
+  return group === 'apps' || group === 'batch' || (group === '' && kind === 'ReplicationController');
 }
 
 function keepNewest(proofs: Map<string, Proof>, key: string, proof: Proof): void {
