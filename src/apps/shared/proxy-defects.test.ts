@@ -184,9 +184,11 @@ test('a network filter whose Wasm module is not loaded is a defect', async () =>
   assert.equal(await findDefect({ old, fresh: old }), undefined);
 });
 
+const filters = (...types: readonly string[]): string =>
+  `{\n${types.map((type) => `"@type": "envoy.extensions.filters.http.${type}"\n`).join('')}`;
 const withModules = (types: readonly string[], prefixes: readonly string[]): ReadAdmin =>
   envoy({
-    ecds_filters: `{\n${types.map((type) => `"@type": "envoy.extensions.filters.http.${type}"\n`).join('')}`,
+    ecds_filters: filters(...types),
     v8: 'wasm.envoy.wasm.runtime.v8.active: 3\n',
     vm_reload: prefixes.map((prefix) => `${prefix}.vm_reload: 0\n`).join(''),
   });
@@ -205,23 +207,28 @@ for (const [what, before, second] of [
 
 const standIn = (action: 'allow' | 'deny'): string => `${rbac}",\n"rules_stat_prefix": "wasm-default-${action}`;
 const listening = { '/listeners': 'virtualInbound::0.0.0.0:15006\n' };
-const onlyFilter = (type: string) => ({ ecds_filters: `{\n"@type": "envoy.extensions.filters.http.${type}"\n` });
+const oneLoaded = { v8: 'wasm.envoy.wasm.runtime.v8.active: 3\n', vm_reload: 'wasm.a.vm_reload: 0\n' };
 
-for (const [what, answers] of Object.entries({
-  'is not downloaded': onlyFilter(standIn('deny')),
-  'is not loaded': onlyFilter(wasm),
-  'is not downloaded for a listener': { fetch_failures: 'wasm.remote_load_fetch_failures: 1\n' },
-  'is not loaded for a listener': { fetch_successes: 'wasm.remote_load_fetch_successes: 1\n' },
-}))
-  test(`it is a defect if the first Wasm module ${what}, unless the old proxy may have the same defect`, async () => {
+for (const [what, answers, isDefect] of [
+  ['is not downloaded', { ecds_filters: filters(standIn('deny')) }, true],
+  ['is not loaded', { ecds_filters: filters(wasm) }, true],
+  ['is optional and not downloaded', { ecds_filters: filters(standIn('allow')) }, false],
+  ['has FAIL_OPEN and is not loaded', { ecds_filters: `${filters(wasm)}"failure_policy": "FAIL_OPEN"\n` }, true],
+  ['has fail_open and is not loaded', { ecds_filters: `${filters(wasm)}"fail_open": true\n` }, false],
+  ['has the name of another', { ecds_filters: filters(wasm, wasm), ...oneLoaded }, false],
+] as const)
+  test(`a Wasm module that only the new proxy has, and that ${what}, is ${isDefect ? 'a' : 'no'} defect`, async () => {
     const fresh = envoy({ ...listening, ...answers });
-    assert.match((await findDefect({ old: envoy(listening), fresh })) ?? '', /Wasm module/);
-    for (const old of [fresh, silent]) assert.equal(await findDefect({ old, fresh }), undefined);
+    assert.equal((await findDefect({ old: envoy(listening), fresh }))?.includes('Wasm module') ?? false, isDefect);
+    const withoutDumps: ReadAdmin = (path, onLines) =>
+      (path.includes('dump') ? silent : envoy(listening))(path, onLines);
+    for (const old of [fresh, withoutDumps, envoy({})]) assert.equal(await findDefect({ old, fresh }), undefined);
   });
 
 test('an optional Wasm module that only the new proxy runs does not hide the loss of a required one', async () => {
-  const old = withModules([standIn('allow'), wasm], ['wasm.required']);
-  const fresh = withModules([wasm, standIn('deny')], ['wasm.optional']);
+  const [old, fresh] = [filters(standIn('allow'), wasm), filters(wasm, standIn('deny'))].map((ecds_filters) =>
+    envoy({ ...listening, ...oneLoaded, ecds_filters }),
+  ) as [ReadAdmin, ReadAdmin];
   assert.match((await findDefect({ old, fresh })) ?? '', /Wasm module/);
 });
 

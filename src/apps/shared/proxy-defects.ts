@@ -19,7 +19,7 @@ import {
   scan,
   without,
 } from './read-admin.ts';
-import { findLostModule } from './wasm-defects.ts';
+import { findLostModule, findRejectingModule } from './wasm-defects.ts';
 
 export type { ReadAdmin };
 
@@ -55,7 +55,12 @@ export const oldProxyPaths: readonly string[] = [...Object.values(queries), allo
 /** A defect that the old proxy has too does not count, because it would stop every rollback. Rejects if the new proxy does not answer. */
 export async function findDefect(proxies: Proxies): Promise<string | undefined> {
   const both = { ...proxies, old: lenient(proxies.old) };
-  return await firstOf(findLostConfiguration(both), findLostModule(both), findLostKeys(both));
+  return await firstOf(
+    findLostConfiguration(both),
+    findLostModule(both),
+    findRejectingModule(proxies),
+    findLostKeys(both),
+  );
 }
 
 /** `findDefect` for two proxies of one machine or pod. */
