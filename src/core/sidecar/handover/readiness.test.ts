@@ -45,3 +45,16 @@ for (const key of ['pod-template-hash', 'rollouts-pod-template-hash'])
     };
     assert.deepEqual(['web', 'cart'].map(isRefusedBeside), [true, false]);
   });
+
+test('the unready pod of a stuck roll-out of a DeploymentConfig counts as a replica', () => {
+  const ofController = (config: string, version: number) => ({
+    name: `${config}-${version}-a`,
+    labels: { deploymentconfig: config },
+    ownerReferences: [{ kind: 'ReplicationController', name: `${config}-${version}`, controller: true }],
+  });
+  const isRefusedBeside = (config: string): boolean => {
+    const other = injectedPod('new', { metadata: ofController(config, 4), status: states.unready });
+    return replicaRefusal(injectedPod('old', { metadata: ofController('web', 3) }), 'new', [other]) !== undefined;
+  };
+  assert.deepEqual(['web', 'api'].map(isRefusedBeside), [true, false]);
+});

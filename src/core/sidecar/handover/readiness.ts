@@ -59,9 +59,11 @@ export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[])
   return first && { because: `${first.metadata.name} was created with ${revision} and is not ready`, hint };
 }
 
-/** The pods of a stuck roll-out have another ReplicaSet. A Deployment and an Argo Rollout of one name count as one, because they usually share a template. */
+/** The pods of a stuck roll-out have another ReplicaSet or ReplicationController. A Deployment and an Argo Rollout of one name count as one, because they usually share a template. */
 function workloadOf(pod: Pod): string | undefined {
   const { kind, name = '' } = ownerOf(pod) ?? {};
+  const config = kind === 'ReplicationController' ? pod.metadata.labels?.['deploymentconfig'] : undefined;
+  if (config !== undefined) return `DeploymentConfig/${config}`;
   const above = kind === 'ReplicaSet' ? nameWithoutHash(name, pod.metadata.labels) : undefined;
   return above ?? controllerKey(pod.metadata);
 }
