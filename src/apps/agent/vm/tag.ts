@@ -79,7 +79,7 @@ type Request = Pick<HttpRequest, 'method' | 'path' | 'headers' | 'timeoutMs'>;
 
 type Ask = (request: Request) => Promise<Answer | undefined>;
 
-/** IPv4 comes first also on a machine with only IPv6, because it can have a link-local address, and EC2's IPv6 endpoint is optional. */
+/** Always tries IPv4 first. A machine with only IPv6 can still have a link-local IPv4 address, and EC2's IPv6 endpoint is optional. */
 async function askServer({ net }: Host, ipv6: string, request: Request): Promise<Answer | undefined> {
   const fetchFrom = (host: string) => net.fetch({ ...request, host, port: 80, maxBytes: 1024 });
   let response = await fetchFrom(metadataIpv4);

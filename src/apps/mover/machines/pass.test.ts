@@ -325,15 +325,16 @@ for (const [what, edit] of Object.entries({
       id: `vm-${i}`,
       tags: { ...first.tags, [tagKeys.group]: `shop/web-${i}` },
     }));
-    const countBegun = async (change: object): Promise<number> => {
+    const countBegun = async (readEdit: () => object): Promise<number> => {
       let begun = 0;
       const setTags = async (_id: string, tags: Tags) => void (tagKeys.revision in tags && begun++);
-      const readRules = async () => ({ ...(await context.readRules()), slotOf: () => 0, ...(begun > 0 && change) });
+      const readRules = async () => ({ ...(await context.readRules()), slotOf: () => 0, ...(begun > 0 && readEdit()) });
       const cloud = { list: async () => machines, setTags };
       await runPass({ ...context, cloud, readRules }, new AbortController().signal);
       return begun;
     };
-    assert.deepEqual([await countBegun({}), await countBegun(edit)], [20, 5]);
+    const counts = [await countBegun(() => ({})), await countBegun(() => assert.fail()), await countBegun(() => edit)];
+    assert.deepEqual(counts, [20, 20, 5]);
   });
 }
 

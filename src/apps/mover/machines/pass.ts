@@ -100,8 +100,8 @@ function withRejections(machines: readonly Machine[], { rejected }: PassMemory):
 }
 
 /**
- * The changes whose revision is the same in both rules. They are outdated when a pause, a freeze or one of their revisions
- * changes later, or when the rules cannot be read.
+ * Drops the changes whose revision has changed between `rules` and `latest`. `isOutdated` reads the rules again, and finds a later pause, freeze
+ * or revert. It ignores a failed read, because that must not delay a rollback.
  */
 function currentChanges(
   changes: readonly TagChange[],
@@ -114,7 +114,7 @@ function currentChanges(
   const summarize = ({ isPaused, mover, targetOf }: UpdateRules): string =>
     [isPaused, mayBeginUpdates(mover, nowMs()), ...current.map(({ machine }) => targetFor(machine, targetOf))].join();
   const summary = summarize(latest);
-  return { current, isOutdated: async () => (await readRules().then(summarize, () => undefined)) !== summary };
+  return { current, isOutdated: async () => (await readRules().then(summarize, () => summary)) !== summary };
 }
 
 function reportedMachines(machines: readonly Machine[], changes: readonly TagChange[], rules: UpdateRules) {

@@ -146,7 +146,7 @@ function proofOf(pod: unknown): Proof | undefined {
   const controller = controllerOf(metadata);
   const annotations = textMap(metadata['annotations']);
   const isNative = hasNativeSidecar({ annotations });
-  if (controller === undefined || !hasOneTemplate(controller) || isNative === undefined) return undefined;
+  if (controller === undefined || !isBuiltInWorkload(controller) || isNative === undefined) return undefined;
   const started = validRevisionName(injectedRevision({ annotations }) ?? '');
   return {
     namespace: textAt(metadata, 'namespace') ?? '',
@@ -164,8 +164,8 @@ function proofOf(pod: unknown): Proof | undefined {
   };
 }
 
-/** Other controllers can have several templates: custom kinds, and Pods and Nodes as owners. */
-function hasOneTemplate({ group, kind }: OwnerReference): boolean {
+/** Custom kinds, Pods and Nodes can own pods of several templates at once. */
+function isBuiltInWorkload({ group, kind }: OwnerReference): boolean {
   return group === 'apps' || group === 'batch' || (group === '' && kind === 'ReplicationController');
 }
 

@@ -292,6 +292,11 @@ test('an update that does not end is reported with the error of its download', (
   assert.match(problem?.message ?? '', /waits, because the download fails: no artifact$/);
 });
 
+test('a report with an invalid revision counts as no answer', () => {
+  for (const key of ['serving', 'joined'])
+    assert.equal(parseReport(JSON.stringify({ isIdle: true, [key]: '1-1\u0001' })), undefined);
+});
+
 test('in a pause only a new machine gets a revision, and begun updates end', () => {
   const rules = { ...usual, slotOf: () => 0, isPaused: true };
   const changed = (...names: readonly State[]): readonly string[] =>

@@ -5,6 +5,7 @@ import { isLowerVersion, isOlder } from '../../rollout/plan/index.ts';
 import type { Problem } from '../../std/errors.ts';
 import { objectAt, parseObject, textAt, withoutUndefined } from '../../std/json.ts';
 import { isNamespaceName, isObjectName } from '../../std/object-name.ts';
+import { revisionNameProblem } from '../../std/revision-name.ts';
 import { parseTimestamp } from '../../std/rfc3339.ts';
 import type { HostReport } from '../host/index.ts';
 
@@ -170,7 +171,7 @@ function reportedState(report: HostReport, revision: string): UpdateState {
   return report.pinned === undefined ? 'running' : 'pinned';
 }
 
-/** Undefined if the text is not a report. */
+/** Undefined if the text is not a report. Its revisions must be valid, because they can become tags. */
 export function parseReport(text: string): HostReport | undefined {
   const data = parseObject(text) ?? {};
   const { isIdle } = data;
@@ -178,6 +179,7 @@ export function parseReport(text: string): HostReport | undefined {
   const [revision, because = ''] = ['revision', 'because'].map((key) => textAt(objectAt(data, 'failed'), key));
   const failed = revision === undefined ? undefined : { revision, because: because.slice(0, 300) };
   const [serving, joined, pinned] = ['serving', 'joined', 'pinned'].map((key) => textAt(data, key));
+  if ([serving, joined].some((each) => each !== undefined && revisionNameProblem(each) !== undefined)) return undefined;
   const downloadError = textAt(data, 'downloadError')?.slice(0, 300);
   const crashes = typeof data['crashes'] === 'number' ? data['crashes'] : undefined;
   return { isIdle, ...withoutUndefined({ serving, joined, pinned, failed, crashes, downloadError }) };
