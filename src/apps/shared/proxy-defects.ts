@@ -10,6 +10,7 @@ import {
   dumped,
   has,
   isSidecar,
+  lenient,
   nameField,
   namesOf,
   others,
@@ -55,12 +56,8 @@ export const oldProxyPaths: readonly string[] = [...Object.values(queries), allo
 /** A defect that the old proxy has too does not count, because it would stop every rollback. Rejects if the new proxy does not answer. */
 export async function findDefect(proxies: Proxies): Promise<string | undefined> {
   const both = { ...proxies, old: lenient(proxies.old) };
-  return await firstOf(
-    findLostConfiguration(both),
-    findLostModule(both),
-    findRejectingModule(proxies),
-    findLostKeys(both),
-  );
+  const ofModules = [findLostModule(both), findRejectingModule(proxies)];
+  return await firstOf(findLostConfiguration(both), ...ofModules, findLostKeys(both));
 }
 
 /** `findDefect` for two proxies of one machine or pod. */
@@ -85,10 +82,6 @@ export async function findMissingTunnel(fresh: ReadAdmin): Promise<string | unde
 }
 
 const tunnelListener: Query = [queries.listener[0], /^(connect_terminate)::/gm];
-
-function lenient(read: ReadAdmin): ReadAdmin {
-  return (path, onLines) => read(path, onLines).catch(() => undefined);
-}
 
 /** For a new proxy of a machine that no client reaches yet. */
 export async function findTrialDefect(proxies: Proxies): Promise<string | undefined> {

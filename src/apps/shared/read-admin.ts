@@ -46,6 +46,11 @@ export function onlyNames(names: readonly string[]): string {
   return `&name_regex=${encodeURIComponent(pattern)}`;
 }
 
+/** Treats a failed request as an empty answer. */
+export function lenient(read: ReadAdmin): ReadAdmin {
+  return (path, onLines) => read(path, onLines).catch(() => undefined);
+}
+
 export const has = async (read: ReadAdmin, query: Query): Promise<boolean> => (await namesOf(read, query)).size > 0;
 
 export const isSidecar = (read: ReadAdmin): Promise<boolean> =>
