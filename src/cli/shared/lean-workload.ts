@@ -1,7 +1,6 @@
 // A workload of a cluster, with only the fields that are used, each of a limited size.
 import { type OwnerRecord, ownerRecord } from '../../core/admission/review/index.ts';
 import { nodeKeepingAnnotations } from '../../core/rollout/reach/index.ts';
-import { detachText } from '../../core/std/detach.ts';
 import { asObject, type JsonObject, type JsonValue, objectAt, valueAt } from '../../core/std/json.ts';
 import {
   customInjectionOf,
@@ -17,10 +16,10 @@ import {
   mergeMetricsKey,
   namedServicesOf,
   namesGatewayTemplate,
-  pinnedImageOf,
   proxyRevision,
   type Rejection,
   rejectionsOf,
+  shortPinnedImage,
   sidecarKindDependences,
   templatesKey,
   textMap,
@@ -109,10 +108,10 @@ function risksOf(at: (path: readonly string[]) => unknown) {
 }
 
 function pinnedOf(template: JsonObject): Pick<Workload, 'pinnedImage' | 'hasOutdatedAgent'> {
-  const image = pinnedImageOf(template);
+  const image = shortPinnedImage(template);
   if (image === undefined) return {};
   const isOutdated = hasOutdatedAgent((at) => valueAt(template, at));
-  return { pinnedImage: detachText(image.slice(0, longestImage)), hasOutdatedAgent: isOutdated || undefined };
+  return { pinnedImage: image, hasOutdatedAgent: isOutdated || undefined };
 }
 
 /** Annotations in which controllers number the pod templates of a workload, from 1. */
@@ -123,8 +122,6 @@ export const templateCounters = [
 ];
 
 export const restartedKey = 'kubectl.kubernetes.io/restartedAt';
-
-const longestImage = 1000;
 
 function leanSpec(spec: JsonObject, template: JsonObject): object {
   return {

@@ -61,3 +61,44 @@ test('the plan of a rollback finds injected hooks that the older agent does not 
     assert.match(stdout, /web +1 +proxy-too-new/, stderr);
   }
 });
+
+const object = (apiVersion: string, kind: string, name: string, spec: object = {}) => ({
+  apiVersion,
+  kind,
+  metadata: { name, namespace: 'shop', uid: name, creationTimestamp: '2026-01-01T00:00:00Z' },
+  spec,
+});
+const oldImage = { 'sidecar.istio.io/proxyImage': 'proxyv2:1.25.2' };
+const oldContainer = { 'proxy.istio.io/overrides': '{"containers":[{"name":"istio-proxy","image":"proxyv2:1.25.2"}]}' };
+const selector = { 'istio.io/rev': '1-25-2' };
+const rollout = object('argoproj.io/v1alpha1', 'Rollout', 'web', { workloadRef: { name: 'web' } });
+const config = object('apps.openshift.io/v1', 'DeploymentConfig', 'web', {
+  selector,
+  template: { metadata: { labels: selector } },
+});
+const controller = object('v1', 'ReplicationController', 'web-3');
+const database = object('example.test/v1', 'Database', 'web');
+
+for (const [owner, listed, revision, more, because] of [
+  [database, [], '1-26-0', oldImage, 'pinned-image'],
+  [database, [], '1-26-0', oldContainer, 'pinned-image'],
+  [rollout, [rollout], '1-26-0', oldImage, 'pinned-image'],
+  [controller, [config], '1-26-0', oldImage, 'pinned-image'],
+  [controller, [config], '1-25-2', {}, 'selector'],
+] as const)
+  test(`status finds ${because} for a ${owner.kind} without its own template, by ${Object.keys(more)[0] ?? 'its owner'}`, async (t) => {
+    const cwd = await mkdtemp(join(tmpdir(), 'fairway-'));
+    t.after(() => rm(cwd, { recursive: true }));
+    const annotations = { ...more, 'sidecar.istio.io/status': JSON.stringify({ revision }) };
+    const ownerReferences = [{ apiVersion: owner.apiVersion, kind: owner.kind, ...owner.metadata, controller: true }];
+    const metadata = { ...owner.metadata, labels: { 'istio.io/rev': revision }, annotations, ownerReferences };
+    const pod = { apiVersion: 'v1', kind: 'Pod', metadata, status: { phase: 'Running' } };
+    const documents = [
+      ...files['objects.yaml'].split('---', 2),
+      ...[...listed, pod].map((each) => JSON.stringify(each)),
+    ];
+    await writeFile(join(cwd, 'objects.yaml'), documents.join('\n---\n'));
+    await writeFile(join(cwd, 'rollouts.yml'), files['rollouts.yml']);
+    const { stdout, stderr } = await capture(['status', '--manifests=objects.yaml', '-o', 'wide'], { cwd });
+    assert.match(stdout, new RegExp(`${owner.kind}/${owner.metadata.name}[^]*${because}`), stderr);
+  });

@@ -107,7 +107,8 @@ function summariesOf(
   return workloads.map((workload, index) => {
     const of = facts[index] as WorkloadFacts;
     const injected = matching(injectors, labels.get(of.namespace) ?? {}, of.podLabels ?? {})[0]?.revision;
-    const own = summaryOf(workload, { facts: of, injected, ownerLabel });
+    const { pinnedImage } = (workload.spec?.workloadRef === undefined ? workload : running.get(of.key)) ?? {};
+    const own = summaryOf({ ...workload, pinnedImage }, { facts: of, injected, ownerLabel });
     const summary = injected !== undefined && isAmbient(of, labels) ? { ...own, hasAmbientProxy: true } : own;
     const isGateway = summary.kind === 'Gateway';
     if (summary.outsideMesh && !isGateway) return summary;

@@ -16,6 +16,7 @@ import {
   proxyRevision,
   qualifiedKind,
   revisionKey,
+  shortPinnedImage,
   validRevisionName,
 } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
@@ -28,6 +29,8 @@ export interface Running
   /** The different labels of its pods. An operator may give one pod `role: primary`. */
   readonly labelSets: Labels[];
   namedServices?: readonly string[];
+  /** The proxy image that one of its pods names. It counts for workloads without a pod template. */
+  pinnedImage?: string;
   renewing?: Map<string, number>;
   moving?: Map<string, number>;
   unfinishedMoves?: number;
@@ -44,6 +47,7 @@ interface PodProxy {
   readonly labels: Labels;
   readonly customInjection: Labels | undefined;
   readonly namedServices: readonly string[] | undefined;
+  readonly pinnedImage: string | undefined;
   readonly proxy: string;
   /** The revision where it renews its certificates; with a separate CA, that of `proxy`. */
   readonly renewsAt: string;
@@ -90,6 +94,7 @@ function proxyOf({ metadata }: Named): PodProxy | undefined {
     label: labels[revisionKey] || undefined,
     customInjection: customInjectionOfPod({ metadata }),
     namedServices: namedServicesOf((path) => valueAt(asObject({ metadata }), path)),
+    pinnedImage: shortPinnedImage({ metadata }),
     proxy: validRevisionName(recorded),
     renewsAt: validRevisionName(neededFirstRevision(metadata) ?? recorded),
     move: moveOf(metadata),
@@ -132,7 +137,8 @@ export function countRunning(
   return found;
 }
 
-function addProxy(workload: Running, { proxy, renewsAt, move, namedServices }: PodProxy): void {
+function addProxy(workload: Running, { proxy, renewsAt, move, namedServices, pinnedImage }: PodProxy): void {
+  if (pinnedImage !== undefined) workload.pinnedImage ??= pinnedImage;
   increment(proxy, workload.counts);
   if (namedServices !== undefined) workload.namedServices = union(workload.namedServices, namedServices);
   if (renewsAt !== proxy) workload.renewing = increment(renewsAt, workload.renewing);
@@ -156,16 +162,20 @@ export function withRunning(
   running: ReadonlyMap<string, Running>,
   lostOf: (pods: Running) => InventoryWorkload['lostWith'],
 ): readonly InventoryWorkload[] {
-  const keys = new Set(known.map(workloadKey));
-  const others = [...running].filter(([key]) => !keys.has(key));
+  const byKey = new Map(known.map((each) => [workloadKey(each), each]));
+  const others = [...running].filter(([key]) => !byKey.has(key));
   const counted = known.map((workload) => {
     const found = running.get(workloadKey(workload));
     return found === undefined ? workload : { ...workload, ...countsOf(found, workload.namedServices) };
   });
-  return [
-    ...counted,
-    ...others.map(([, found]) => ({ ...hidden(found), ...withoutUndefined({ lostWith: lostOf(found) }) })),
-  ];
+  const factsOf = (found: Running) => ({ lostWith: lostOf(found), stuck: byKey.get(configKey(found))?.stuck });
+  return [...counted, ...others.map(([, found]) => ({ ...hidden(found), ...withoutUndefined(factsOf(found)) }))];
+}
+
+/** The pods of a DeploymentConfig count under its ReplicationController `NAME-N`, as in the mover. Empty for other kinds. */
+function configKey({ namespace, kind, name }: Running): string {
+  if (kind !== 'ReplicationController') return '';
+  return workloadKey({ namespace, kind: 'DeploymentConfig', name: name.replace(/-\d+$/, '') });
 }
 
 function countsOf(found: Running, templateServices?: readonly string[]): Partial<InventoryWorkload> {
@@ -182,8 +192,8 @@ function countsOf(found: Running, templateServices?: readonly string[]): Partial
 }
 
 function hidden(found: Running): InventoryWorkload {
-  const { namespace, kind, name, revision, controllerKind, customInjection, counts } = found;
+  const { namespace, kind, name, revision, controllerKind, customInjection, pinnedImage, counts } = found;
   const pods = [...counts.values()].reduce((sum, count) => sum + count, 0);
-  const optional = withoutUndefined({ revision, controllerKind, customInjection });
+  const optional = withoutUndefined({ revision, controllerKind, customInjection, pinnedImage });
   return { namespace, kind, name, ...optional, pods, outsideMesh: false, ...countsOf(found) };
 }

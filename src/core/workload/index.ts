@@ -120,6 +120,8 @@ export {
   overridesKey,
   pinnedImage,
   pinnedImageOf,
+  proxyImageKey,
+  shortPinnedImage,
 } from './pinned-image.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
 export { selectorsByLabel, selectorsIn } from './pod-selectors.ts';

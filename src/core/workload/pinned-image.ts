@@ -1,5 +1,6 @@
 // The proxy image that a pod names itself. The injector of each revision uses it, so a new revision changes only the control plane.
 import { maxAnnotationBytes } from '../std/annotation-limit.ts';
+import { detachText } from '../std/detach.ts';
 import { asList, asObject, type JsonValue, parseObject, textAt, valueAt } from '../std/json.ts';
 import { probersVariable, startsForwardingHooks, supports, unsupportedProbers } from './agent-version.ts';
 import { injectionStatusKey } from './labels.ts';
@@ -8,12 +9,14 @@ import { findContainerPath, ownProxyPath, proxyName, type Reader, rewritesHandle
 /** The annotation in which an injector saves the pod's own containers. */
 export const overridesKey = 'proxy.istio.io/overrides';
 
+export const proxyImageKey = 'sidecar.istio.io/proxyImage';
+
 /** The image of the pod's own container istio-proxy, else that of its annotation. `at` reads the pod's values by their path. */
 export function pinnedImage(at: Reader): string | undefined {
   const annotation = (key: string) => at(['metadata', 'annotations', key]);
   const isInjected = annotation(injectionStatusKey) !== undefined;
   const own = isInjected ? savedImage(annotation(overridesKey)) : containerImage(at);
-  return [own, annotation('sidecar.istio.io/proxyImage')].find(isImage);
+  return [own, annotation(proxyImageKey)].find(isImage);
 }
 
 /** Whether the pod names a proxy image whose agent exits if istiod sends the pod's HTTP or TCP hooks through it. */
@@ -71,6 +74,14 @@ export const brokenAgentText =
 
 export function pinnedImageOf(pod: object): string | undefined {
   return pinnedImage((path) => valueAt(pod as JsonValue, path));
+}
+
+const longestImage = 1000;
+
+/** `pinnedImageOf` for a program that keeps it for many objects. */
+export function shortPinnedImage(pod: object): string | undefined {
+  const image = pinnedImageOf(pod);
+  return image && detachText(image.slice(0, longestImage));
 }
 
 /** The API server rejects a longer annotation, but only after its webhooks. */

@@ -13,11 +13,13 @@ import {
   movedProxyKey,
   moverKey,
   ownerOf,
+  proxyImageKey,
   proxyRevision,
   replacedKey,
   revisionBeforeMove,
   revisionKey,
   revisionName,
+  shortPinnedImage,
 } from '../../workload/index.ts';
 
 export interface IndexedObject {
@@ -92,6 +94,8 @@ function sharedMetadata(metadata: IndexedObject['metadata'], revision: string): 
   if (record !== undefined) annotations[replacedKey] = shortRecord(record);
   if (injected !== undefined)
     annotations[injectionStatusKey] = JSON.stringify({ revision: injected.slice(0, longest) });
+  const image = shortPinnedImage({ metadata });
+  if (image !== undefined) annotations[proxyImageKey] = image;
   const left = revisionBeforeMove(metadata)?.slice(0, longest);
   const call = left === undefined ? undefined : { call: 'any', previous: { revision: left } };
   if (injected !== revision || call !== undefined)
