@@ -16,8 +16,8 @@ export function earlierTemplates(workloads: readonly Workload[], namespace?: str
   });
 }
 
-function remedyFor({ kind, spec = {}, status = {} }: Workload): string | undefined {
-  if (kind === 'Deployment') return spec.paused === true ? 'resume it before you remove Krispr' : undefined;
+function remedyFor({ spec = {}, status = {} }: Workload): string | undefined {
+  if (spec.paused === true) return 'resume it before you remove Krispr';
   const { partition = 0 } = spec.updateStrategy?.rollingUpdate ?? {};
   const isSplit = partition > 0 && status.currentRevision !== status.updateRevision;
   return isSplit ? 'set its partition to 0 before you remove Krispr' : undefined;
