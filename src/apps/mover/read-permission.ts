@@ -3,6 +3,7 @@ import {
   availabilityWait,
   hasRivals,
   needsRollOutCheck,
+  nodeSubsetService,
   type Pod,
   type RestartPermission,
   restartObstacle,
@@ -11,7 +12,7 @@ import {
 } from '../../core/sidecar/handover/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { leanPod, leanService } from './lean-objects.ts';
-import { listAt } from './list-at.ts';
+import { listAt, listIfAllowed } from './list-at.ts';
 import { readController } from './pod-controller.ts';
 import { readObstacle } from './restart-obstacles.ts';
 import { readEntryObstacle } from './service-entries.ts';
@@ -35,15 +36,21 @@ export async function readPermission(
     (await readObstacle(cluster, namespace, pod)) ??
     (await readEntryObstacle(cluster, namespace, pod));
   if (obstacle !== undefined) return { permission: { kind: 'never', because: obstacle }, services: [] };
-  const [pods, services] = await Promise.all([
+  const [pods, services, nodeSubsets] = await Promise.all([
     listAt(cluster, `/api/v1/namespaces/${namespace}/pods`, leanPod),
     listAt(cluster, `/api/v1/namespaces/${namespace}/services`, leanService),
+    readNodeSubsets(cluster, namespace, pod),
   ]);
-  const state = { pods, services, restarting, nowMs: nowMs() };
+  const state = { pods, services, nodeSubsets, restarting, nowMs: nowMs() };
   const found = restartPermission(pod, state);
   const permission = found.kind === 'now' && hasRivals(pod, pods) ? ({ ...found, isContested: true } as const) : found;
   if (isRescue || !['now', 'publish'].includes(permission.kind) || !needsRollOutCheck(pod))
     return { permission, services };
   const wait = await readController(cluster, namespace, pod, (each) => availabilityWait(pod, each, state));
   return { permission: wait ?? permission, services };
+}
+
+function readNodeSubsets(cluster: Cluster, namespace: string, pod: Pod): Promise<readonly string[]> {
+  const path = `/apis/networking.istio.io/v1beta1/namespaces/${namespace}/destinationrules`;
+  return listIfAllowed(cluster, path, (rule) => nodeSubsetService(rule, pod));
 }

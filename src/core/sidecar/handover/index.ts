@@ -74,6 +74,7 @@ export {
 } from './metadata.ts';
 export { availabilityWait, deployRisks } from './min-ready.ts';
 export { nextStep } from './next-step.ts';
+export { nodeSubsetService } from './node-subsets.ts';
 export {
   keepsOldTemplate,
   needsRollOutCheck,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { nodeSubsetService } from './node-subsets.ts';
 import type { Pod } from './pod.ts';
 import { entryObstacle, restartPermission } from './restart.ts';
 
@@ -96,4 +97,24 @@ for (const [what, announcedMs, startedSeconds, nowSeconds, isReady, expected] of
       nowMs: 1000 * nowSeconds,
     };
     assert.equal(restartPermission(pod, namespace).kind, expected);
+  });
+
+for (const [host, subsetNode, otherNode, expected] of [
+  ['x0', 'a', 'b', 'publish'],
+  ['x0.shop.svc.cluster.local', 'a', 'b', 'publish'],
+  ['*.shop.svc.cluster.local', 'a', 'b', 'publish'],
+  ['x0', 'a', 'a', 'now'],
+  ['x0', 'b', 'b', 'now'],
+  ['other', 'a', 'b', 'now'],
+] as const)
+  test(`with a subset of ${host} for the node ${subsetNode} and a replica on ${otherNode}, a pod on a may restart: ${expected}`, () => {
+    const on = (name: string, nodeName: string): Pod => ({
+      metadata: { name, labels },
+      spec: { ...pod.spec, nodeName },
+      status,
+    });
+    const rule = { spec: { host, subsets: [{ labels: { 'kubernetes.io/hostname': subsetNode } }] } };
+    const nodeSubsets = [nodeSubsetService(rule, on('web', 'a')) ?? []].flat();
+    const known = { ...state, pods: [on('replica', otherNode)], services: servicesFor(1), nodeSubsets };
+    assert.equal(restartPermission(on('web', 'a'), known).kind, expected);
   });

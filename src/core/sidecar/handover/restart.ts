@@ -2,6 +2,7 @@
 
 import { controllerKey, forPod, type Labels, selects } from '../../workload/index.ts';
 import { startKey } from './bridge.ts';
+import { hostnameKey } from './node-subsets.ts';
 import { type Peer, type PodsState, peersOf } from './peers.ts';
 import { isPodReady, type Pod } from './pod.ts';
 import { recordKey, recordOf } from './record.ts';
@@ -52,7 +53,7 @@ export function servicesOf(pod: Pod, services: readonly Service[]): readonly Ser
  */
 export function entryObstacle(pod: Pod, entries: readonly ServiceEntry[]): string | undefined {
   const { nodeName } = pod.spec;
-  const labels = { ...pod.metadata.labels, ...(nodeName !== undefined && { 'kubernetes.io/hostname': nodeName }) };
+  const labels = { ...pod.metadata.labels, ...(nodeName !== undefined && { [hostnameKey]: nodeName }) };
   const maySelect = (matchLabels: Labels = {}): boolean =>
     Object.keys(matchLabels).length > 0 && selects(forPod({ matchLabels }, labels), labels);
   const entry = isPodReady(pod) && entries.find(({ spec }) => maySelect(spec?.workloadSelector?.labels));
@@ -69,7 +70,11 @@ export const restartingShare = 0.1;
 
 interface NamespaceState extends PodsState {
   readonly services: readonly Service[];
+  /** The results of `nodeSubsetService`. */
+  readonly nodeSubsets?: Names;
 }
+
+type Names = readonly string[];
 
 /** Each label of each selector is compared with each pod. More would block the moves of other namespaces for seconds. */
 const mostComparisons = 1_000_000;
@@ -82,7 +87,7 @@ export function restartPermission(pod: Pod, state: NamespaceState): RestartPermi
     return { kind: 'never', because: `its namespace has too many pods for the ${own.length} Services that select it` };
   const peers = peersOf(pod, state);
   if (own.length === 0) return replicaPermission(pod, peers);
-  const permissions = own.map((service) => permissionOf(service, pod, peers));
+  const permissions = own.map((service) => permissionOf(service, pod, peers, state.nodeSubsets ?? []));
   const waiting = permissions.find(({ kind }) => kind !== 'now' && kind !== 'publish');
   const services = permissions.flatMap((each) => (each.kind === 'publish' ? each.services : []));
   return waiting ?? (services.length === 0 ? { kind: 'now' } : { kind: 'publish', services });
@@ -110,12 +115,13 @@ function turnAmong(
   return { hasSubstitute, later: { kind: 'later', until: `the proxy of ${first} has restarted`, busy: first } };
 }
 
-function permissionOf(service: Service, pod: Pod, peers: readonly Peer[]): RestartPermission {
+function permissionOf(service: Service, pod: Pod, peers: readonly Peer[], subsets: Names): RestartPermission {
   const { name } = pod.metadata;
   // The Service sends it no requests.
   if (!isPodReady(pod) && service.spec?.publishNotReadyAddresses !== true) return { kind: 'now' };
   const others = peers.filter((each) => isSelected(each.pod, service.spec?.selector));
-  const isSubstitute = (each: Peer): boolean => !hasLoadBalancer(pod, service) && getsSameRequests(each, pod, service);
+  const isSubstitute = (each: Peer): boolean =>
+    !hasLoadBalancer(pod, service) && getsSameRequests(each, pod, service, subsets);
   const { later, hasSubstitute } = turnAmong(others, isSubstitute);
   if (later !== undefined) return later;
   const isPublishing = service.spec?.publishNotReadyAddresses === true;
@@ -147,10 +153,11 @@ function hasLoadBalancer({ spec: { readinessGates = [] } }: Pod, { metadata, spe
 }
 
 /** Clients can choose among the pods of a Service: by a pod's own DNS name, by the node, or by labels in the subsets of a DestinationRule. */
-function getsSameRequests(other: Peer, pod: Pod, { metadata, spec }: Service): boolean {
+function getsSameRequests(other: Peer, pod: Pod, { metadata, spec }: Service, subsets: Names): boolean {
   if (pod.spec.subdomain === metadata.name) return false;
   const isLocal = spec?.internalTrafficPolicy === 'Local' || spec?.externalTrafficPolicy === 'Local';
-  if (isLocal && other.pod.spec.nodeName !== pod.spec.nodeName) return false;
+  const isByNode = isLocal || subsets.includes(metadata.name) || subsets.includes('*');
+  if (isByNode && other.pod.spec.nodeName !== pod.spec.nodeName) return false;
   return other.hasSameLabels;
 }
 
