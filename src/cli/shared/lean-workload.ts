@@ -16,10 +16,10 @@ import {
   mergeMetricsKey,
   namedServicesOf,
   namesGatewayTemplate,
+  pinnedImageOf,
   proxyRevision,
   type Rejection,
   rejectionsOf,
-  shortPinnedImage,
   sidecarKindDependences,
   templatesKey,
   textMap,
@@ -48,7 +48,7 @@ export interface Workload extends Named {
     readonly replicas?: number;
     readonly parallelism?: number;
     /** Of a Rollout whose template is in another workload. */
-    readonly workloadRef?: unknown;
+    readonly workloadRef?: { readonly kind?: string; readonly name?: string };
     readonly paused?: boolean;
     readonly podManagementPolicy?: string;
     readonly ordinals?: { readonly start?: number };
@@ -108,7 +108,7 @@ function risksOf(at: (path: readonly string[]) => unknown) {
 }
 
 function pinnedOf(template: JsonObject): Pick<Workload, 'pinnedImage' | 'hasOutdatedAgent'> {
-  const image = shortPinnedImage(template);
+  const image = pinnedImageOf(template);
   if (image === undefined) return {};
   const isOutdated = hasOutdatedAgent((at) => valueAt(template, at));
   return { pinnedImage: image, hasOutdatedAgent: isOutdated || undefined };
@@ -128,7 +128,8 @@ function leanSpec(spec: JsonObject, template: JsonObject): object {
     ...smallFields(spec, ['replicas', 'parallelism', 'paused', 'podManagementPolicy', 'ordinals']),
     updateStrategy: leanStrategy(objectAt(spec, 'updateStrategy')),
     ...leanSelector(spec),
-    workloadRef: spec['workloadRef'] === undefined ? undefined : true,
+    workloadRef:
+      spec['workloadRef'] === undefined ? undefined : smallFields(objectAt(spec, 'workloadRef'), ['kind', 'name']),
     template: leanTemplate(template),
   };
 }

@@ -126,13 +126,20 @@ export function workloadFacts(object: Workload, isUnevictable = false): Workload
     selectsRevision,
     ...timesOf(object),
     isOutside,
-    isIndirect: object.spec?.workloadRef !== undefined || ownerOf(object) !== undefined,
+    ...templateSourceOf(object),
     templateProxy,
     podLabels: pod.labels,
     injectValue: unusualInjectValue(pod),
     ...newPodsOf(object),
     unreached: unreachedBecause({ ...subjectOf(object), hasOwnProxy, selectsRevision, isUnevictable, annotations }),
   };
+}
+
+function templateSourceOf(object: Workload): Pick<WorkloadFacts, 'isIndirect' | 'templateIn'> {
+  const reference = object.spec?.workloadRef;
+  if (reference === undefined) return { isIndirect: ownerOf(object) !== undefined };
+  const { kind = '', name = '' } = reference;
+  return { isIndirect: true, templateIn: workloadKey({ namespace: object.metadata.namespace, kind, name }) };
 }
 
 /** What can keep its new pods from starting. */

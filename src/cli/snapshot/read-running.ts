@@ -13,12 +13,13 @@ import {
   moverKey,
   namedServicesOf,
   neededFirstRevision,
+  pinnedImageOf,
   proxyRevision,
   qualifiedKind,
   revisionKey,
-  shortPinnedImage,
   validRevisionName,
 } from '../../core/workload/index.ts';
+import { deploymentConfigKey } from '../../core/workload/manifests/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { customInjectionOfPod, runningPods } from '../shared/pods.ts';
@@ -94,7 +95,7 @@ function proxyOf({ metadata }: Named): PodProxy | undefined {
     label: labels[revisionKey] || undefined,
     customInjection: customInjectionOfPod({ metadata }),
     namedServices: namedServicesOf((path) => valueAt(asObject({ metadata }), path)),
-    pinnedImage: shortPinnedImage({ metadata }),
+    pinnedImage: pinnedImageOf({ metadata }),
     proxy: validRevisionName(recorded),
     renewsAt: validRevisionName(neededFirstRevision(metadata) ?? recorded),
     move: moveOf(metadata),
@@ -168,14 +169,10 @@ export function withRunning(
     const found = running.get(workloadKey(workload));
     return found === undefined ? workload : { ...workload, ...countsOf(found, workload.namedServices) };
   });
-  const factsOf = (found: Running) => ({ lostWith: lostOf(found), stuck: byKey.get(configKey(found))?.stuck });
+  // The pods of a DeploymentConfig count under its ReplicationController, as in the mover.
+  const configOf = (found: Running) => byKey.get(deploymentConfigKey(workloadKey(found)));
+  const factsOf = (found: Running) => ({ lostWith: lostOf(found), stuck: configOf(found)?.stuck });
   return [...counted, ...others.map(([, found]) => ({ ...hidden(found), ...withoutUndefined(factsOf(found)) }))];
-}
-
-/** The pods of a DeploymentConfig count under its ReplicationController `NAME-N`, as in the mover. Empty for other kinds. */
-function configKey({ namespace, kind, name }: Running): string {
-  if (kind !== 'ReplicationController') return '';
-  return workloadKey({ namespace, kind: 'DeploymentConfig', name: name.replace(/-\d+$/, '') });
 }
 
 function countsOf(found: Running, templateServices?: readonly string[]): Partial<InventoryWorkload> {

@@ -120,8 +120,6 @@ export {
   overridesKey,
   pinnedImage,
   pinnedImageOf,
-  proxyImageKey,
-  shortPinnedImage,
 } from './pinned-image.ts';
 export { decidingPodFacts, type PodFacts, podFacts, podFactsOf } from './pod-facts.ts';
 export { selectorsByLabel, selectorsIn } from './pod-selectors.ts';

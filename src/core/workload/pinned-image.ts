@@ -9,14 +9,12 @@ import { findContainerPath, ownProxyPath, proxyName, type Reader, rewritesHandle
 /** The annotation in which an injector saves the pod's own containers. */
 export const overridesKey = 'proxy.istio.io/overrides';
 
-export const proxyImageKey = 'sidecar.istio.io/proxyImage';
-
 /** The image of the pod's own container istio-proxy, else that of its annotation. `at` reads the pod's values by their path. */
 export function pinnedImage(at: Reader): string | undefined {
   const annotation = (key: string) => at(['metadata', 'annotations', key]);
   const isInjected = annotation(injectionStatusKey) !== undefined;
   const own = isInjected ? savedImage(annotation(overridesKey)) : containerImage(at);
-  return [own, annotation(proxyImageKey)].find(isImage);
+  return [own, annotation('sidecar.istio.io/proxyImage')].find(isImage);
 }
 
 /** Whether the pod names a proxy image whose agent exits if istiod sends the pod's HTTP or TCP hooks through it. */
@@ -72,15 +70,11 @@ const forwardedHooks = ['postStart', 'preStop'].flatMap((hook) => ['httpGet', 't
 export const brokenAgentText =
   'istiod 1.25 rewrites HTTP and TCP hooks, and the older agent in the pinned proxy image then exits';
 
-export function pinnedImageOf(pod: object): string | undefined {
-  return pinnedImage((path) => valueAt(pod as JsonValue, path));
-}
-
 const longestImage = 1000;
 
-/** `pinnedImageOf` for a program that keeps it for many objects. */
-export function shortPinnedImage(pod: object): string | undefined {
-  const image = pinnedImageOf(pod);
+/** The result is limited in length, so that a program can keep it for many objects. */
+export function pinnedImageOf(pod: object): string | undefined {
+  const image = pinnedImage((path) => valueAt(pod as JsonValue, path));
   return image && detachText(image.slice(0, longestImage));
 }
 

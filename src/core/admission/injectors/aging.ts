@@ -38,6 +38,8 @@ export interface WorkloadFacts {
   readonly isOutside?: boolean;
   /** Another object has or writes its template, so CI cannot label it. */
   readonly isIndirect?: boolean;
+  /** For a Rollout with `workloadRef`, the key of the workload that has its template. */
+  readonly templateIn?: string | undefined;
   /** The template's labels. */
   readonly podLabels?: Labels;
   /** See `unusualInjectValue`. */

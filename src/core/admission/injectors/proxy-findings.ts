@@ -2,6 +2,7 @@
 // their workload. Also finds running pods that lack their proxy.
 import type { Problem } from '../../std/errors.ts';
 import { injectKey, type Labels, membershipOf, revisionKey } from '../../workload/index.ts';
+import { deploymentConfigKey } from '../../workload/manifests/index.ts';
 import { hasTemplate, type RuleFacts, type WorkloadFacts } from './aging.ts';
 import { type Injector, injectedByFairway } from './configuration.ts';
 import { type Injection, injectorsFor, isLabelledByKrispr } from './template-findings.ts';
@@ -100,7 +101,10 @@ export function lostProxyFindings(
 ): readonly Problem[] {
   const { rules, hasKrispr, labelsOf } = injection;
   if (hasKrispr && rules === undefined) return [];
-  const running = new Set(proxies.map(({ workload }) => workload));
+  const templates = new Map(workloads.flatMap(({ key, templateIn }) => (templateIn ? [[key, templateIn]] : [])));
+  const running = new Set(
+    proxies.flatMap(({ workload: key }) => [key, templates.get(key) ?? deploymentConfigKey(key)]),
+  );
   return workloads.filter(hasTemplate).flatMap((each): readonly Problem[] => {
     const { key: path, namespace, revision, isOutside, templateProxy, podLabels } = each;
     const isPlain = (revision ?? templateProxy ?? podLabels?.[injectKey]) === undefined && isOutside !== true;

@@ -13,13 +13,12 @@ import {
   movedProxyKey,
   moverKey,
   ownerOf,
-  proxyImageKey,
+  pinnedImageOf,
   proxyRevision,
   replacedKey,
   revisionBeforeMove,
   revisionKey,
   revisionName,
-  shortPinnedImage,
 } from '../../workload/index.ts';
 
 export interface IndexedObject {
@@ -94,8 +93,8 @@ function sharedMetadata(metadata: IndexedObject['metadata'], revision: string): 
   if (record !== undefined) annotations[replacedKey] = shortRecord(record);
   if (injected !== undefined)
     annotations[injectionStatusKey] = JSON.stringify({ revision: injected.slice(0, longest) });
-  const image = shortPinnedImage({ metadata });
-  if (image !== undefined) annotations[proxyImageKey] = image;
+  const image = pinnedImageOf({ metadata });
+  if (image !== undefined) annotations['sidecar.istio.io/proxyImage'] = image;
   const left = revisionBeforeMove(metadata)?.slice(0, longest);
   const call = left === undefined ? undefined : { call: 'any', previous: { revision: left } };
   if (injected !== revision || call !== undefined)

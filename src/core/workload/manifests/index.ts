@@ -1,4 +1,11 @@
 // Public API of workload/manifests: the workloads in manifests.
 
 export { type ManifestFacts, readWorkloads } from './read-workloads.ts';
-export { type Identity, readIdentity, readWorkload, type Workload, workloadKey } from './workload.ts';
+export {
+  deploymentConfigKey,
+  type Identity,
+  readIdentity,
+  readWorkload,
+  type Workload,
+  workloadKey,
+} from './workload.ts';

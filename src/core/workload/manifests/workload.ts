@@ -80,6 +80,11 @@ export function workloadKey(workload: Pick<Workload, 'namespace' | 'kind' | 'nam
   return `${workload.namespace ?? ''}/${workload.kind}/${workload.name}`;
 }
 
+/** For the key of a ReplicationController `NAME-N`, that of the DeploymentConfig that may have created it. Other keys stay the same. */
+export function deploymentConfigKey(key: string): string {
+  return key.replace(/\/ReplicationController\/(.+)-\d+$/, '/DeploymentConfig/$1');
+}
+
 /** `rule` says where the pod template is; without it, it is ''. */
 export function readIdentity({ tape, number }: ParsedDocument, object: ManifestObject, rule?: KindRule): Identity {
   const metadata = childOf(tape, object.root, 'metadata');
