@@ -22,7 +22,8 @@ test('a hold reads the network policies of its own and of the root namespace, bu
     const isOfAll = !/\/namespaces\/|\/mutatingwebhook/.test(path);
     return Promise.resolve({ status: isOfAll ? 500 : 200, body: { items } });
   };
-  const { readSelecting } = podSources({ cluster: { send }, nowMs: () => 0 } as unknown as Inputs);
+  const [caches, readRules] = [{ pods: { groups: () => [] } }, () => ({ files: { fleet: defaultFleet } })];
+  const { readSelecting } = podSources({ cluster: { send }, caches, readRules, nowMs: () => 0 } as unknown as Inputs);
   const found = await readSelecting('shop', true);
   assert.equal(found.map(({ namespace }) => namespace).join(), 'shop,istio-system');
   await assert.rejects(readSelecting('shop', false), /HTTP 500/);

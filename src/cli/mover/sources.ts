@@ -26,6 +26,7 @@ import { readMeshConfigMaps } from '../shared/control-planes.ts';
 import { sharedRead } from '../shared/shared-read.ts';
 import { readInventory } from '../snapshot/read-cluster.ts';
 import { cleanUp } from './clean-up.ts';
+import { readKindSelectors } from './kind-selectors.ts';
 import { OwnerFinder } from './owners.ts';
 import type { MoverRules } from './rules.ts';
 
@@ -50,7 +51,8 @@ type PodSources = Pick<
   | 'cleanUp'
 >;
 
-export function podSources({ cluster, caches, log, readRules, nowMs }: Inputs): PodSources {
+export function podSources(inputs: Inputs): PodSources {
+  const { cluster, caches, log, readRules, nowMs } = inputs;
   const owners = new OwnerFinder({ cluster, log, nowMs, sleep: (ms) => sleep(ms, undefined, { ref: false }) });
   let labelled = new Map<string, string | undefined>();
   return {
@@ -61,7 +63,7 @@ export function podSources({ cluster, caches, log, readRules, nowMs }: Inputs): 
       const pending = await owners.withOwners(pendingPods(groups, rules, caches.tags(), crashed));
       return pending.map((each) => ({ ...each, labelled: labelled.get(each.namespace) }));
     },
-    ...waySources(cluster, nowMs),
+    ...waySources(inputs),
     readProgress: async (mover) => {
       const { files } = readRules();
       const inventory = await readInventory(cluster, files.fleet, caches.pods.pods());
@@ -75,14 +77,20 @@ export function podSources({ cluster, caches, log, readRules, nowMs }: Inputs): 
 }
 
 /** What the choice of a way reads. */
-function waySources(cluster: Cluster, nowMs: () => number) {
+function waySources({ cluster, caches, readRules, nowMs }: Inputs) {
   const readAll = revisionSelectors(cluster, nowMs);
   const readForUrgent = revisionSelectors(cluster, nowMs, { skipsTenants: true });
   const inTurn = takeTurns();
   return {
     waitForTurn: (namespace: string) => new Promise<void>((resolve) => inTurn(namespace, resolve)),
     readMeshes: sharedRead(() => readMeshConfigMaps(cluster), nowMs),
-    readSelecting: (namespace: string, isUrgent: boolean) => (isUrgent ? readForUrgent : readAll)(namespace),
+    readSelecting: async (namespace: string, isUrgent: boolean) => {
+      const custom = readKindSelectors(cluster, namespace, {
+        kinds: readRules().files.fleet.kinds,
+        pods: caches.pods.groups(),
+      });
+      return (await Promise.all([(isUrgent ? readForUrgent : readAll)(namespace), custom])).flat();
+    },
     readMetrics: (namespace: string) => readMetrics(cluster, namespace),
     readStuck: (namespace: string) => readStuckPods(cluster, namespace, nowMs()),
   };

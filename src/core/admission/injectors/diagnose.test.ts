@@ -697,17 +697,17 @@ test('a workload whose running pods have a sidecar is reported if its next pods 
   assert.equal(found({ ...withoutKrispr, namespaces }, true), '');
 });
 
-for (const [running, key] of [
+for (const [owner, key] of [
   ['shop/ReplicationController/web-3', 'shop/DeploymentConfig/web'],
   ['shop/Rollout/web', 'shop/Deployment/template'],
 ] as const)
-  test(`${key} is reported if the next pods of ${running} get no sidecar`, () => {
+  test(`${key} is reported if the next pods of ${owner} get no sidecar`, () => {
     const rollout = { ...old, key: 'shop/Rollout/web', revision: undefined, podLabels: {}, isIndirect: true };
     const workloads = [
       { ...old, key, revision: undefined },
       { ...rollout, templateIn: 'shop/Deployment/template' },
     ];
-    const problems = diagnose({ ...healthy, workloads, proxies: [{ workload: running, revision: 'a-1' }] });
+    const problems = diagnose({ ...healthy, workloads, proxies: [{ workload: owner, revision: 'a-1' }] });
     assert.deepEqual(
       problems.flatMap(({ code, path }) => (code === 'sidecar-lost' ? path : [])),
       [key],
