@@ -50,6 +50,7 @@ export interface Workload extends Named {
     /** Of a Rollout whose template is in another workload. */
     readonly workloadRef?: { readonly kind?: string; readonly name?: string };
     readonly paused?: boolean;
+    readonly manualSelector?: boolean;
     readonly podManagementPolicy?: string;
     readonly ordinals?: { readonly start?: number };
     readonly updateStrategy?: { readonly type?: string; readonly rollingUpdate?: { readonly partition?: number } };
@@ -125,7 +126,7 @@ export const restartedKey = 'kubectl.kubernetes.io/restartedAt';
 
 function leanSpec(spec: JsonObject, template: JsonObject): object {
   return {
-    ...smallFields(spec, ['replicas', 'parallelism', 'paused', 'podManagementPolicy', 'ordinals']),
+    ...smallFields(spec, ['replicas', 'parallelism', 'paused', 'manualSelector', 'podManagementPolicy', 'ordinals']),
     updateStrategy: leanStrategy(objectAt(spec, 'updateStrategy')),
     ...leanSelector(spec),
     workloadRef:

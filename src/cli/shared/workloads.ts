@@ -124,6 +124,7 @@ export function workloadFacts(object: Workload, isUnevictable = false): Workload
     namespace,
     revision: labels[revisionKey],
     selectsRevision,
+    ...(object.spec?.manualSelector === true && { hasManualSelector: true }),
     ...timesOf(object),
     isOutside,
     ...templateSourceOf(object),

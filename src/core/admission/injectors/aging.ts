@@ -29,6 +29,8 @@ export interface WorkloadFacts {
   /** The template's revision label. */
   readonly revision: string | undefined;
   readonly selectsRevision: boolean;
+  /** A Job whose selector Krispr does not read, so an existing label of its pods stays. */
+  readonly hasManualSelector?: boolean;
   readonly createdMs?: number | undefined;
   /** The time of the deploy, if CI wrote it into its metadata. */
   readonly stampMs?: number | undefined;

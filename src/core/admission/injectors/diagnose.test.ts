@@ -714,6 +714,14 @@ for (const [owner, key] of [
     );
   });
 
+test('an unserved revision is an error for a Job with manualSelector, because Krispr keeps its label', () => {
+  const severityWith = (hasManualSelector: boolean) => {
+    const problems = diagnose({ ...healthy, workloads: [{ ...old, revision: 'gone', hasManualSelector }] });
+    return problems.find(({ code }) => code === 'revision-in-use')?.severity;
+  };
+  assert.deepEqual([true, false].map(severityWith), ['error', 'warning']);
+});
+
 test('a Job with an init container is reported if Krispr takes its classic sidecar for a native one', () => {
   const workloads = [{ ...old, kindDependences: ['job'], mayDependOnKind: true } as const];
   const isReported = (version: string): boolean => {
