@@ -491,3 +491,10 @@ test('the pods of a PodList get the proxy, also without a kind', async () => {
   const { stderr } = await capture(['inject', ...image, '-'], { stdin, cwd: folder });
   assert.match(stderr, /3 of 3 workloads injected/);
 });
+
+test('the empty template of a Rollout with workloadRef gets no sidecar, because Argo would reject it', async () => {
+  const spec = '{workloadRef: {kind: Deployment, name: web}, template: {metadata: {}, spec: {containers: []}}}';
+  const stdin = `apiVersion: argoproj.io/v1alpha1\nkind: Rollout\nmetadata: {name: web}\nspec: ${spec}\n`;
+  const { stdout, stderr } = await capture(['inject', '--revision', '1-26-0', ...image, '-'], { stdin });
+  assert.equal(stdout, stdin, stderr);
+});

@@ -267,6 +267,14 @@ test('a workload is not changed if the stream contains its Namespace object with
   assert.match(stderr, /its pods or its namespace are ambient/);
 });
 
+test('the empty template of a Rollout with workloadRef stays empty, because Argo would reject it', async () => {
+  const spec = '{workloadRef: {kind: Deployment, name: web}, template: {metadata: {}, spec: {containers: []}}}';
+  const stdin = `apiVersion: argoproj.io/v1alpha1\nkind: Rollout\nmetadata: {name: web, namespace: shop}\nspec: ${spec}\n`;
+  const { stdout, stderr } = await capture(revision, { stdin });
+  assert.equal(stdout, stdin);
+  assert.match(stderr, /template is in Deployment\/web/);
+});
+
 test('anchors: an alias is overridden, and a shared map is an error', async () => {
   const selector =
     'spec:\n  selector:\n    matchLabels: &labels {app: web}\n  template:\n    metadata:\n      labels: *labels\n';

@@ -6,6 +6,7 @@ import {
   membershipOf,
   type OutReason,
 } from '../../workload/index.ts';
+import { hasTemplateElsewhere } from '../../workload/manifests/index.ts';
 import { skips, type Verdict } from './mutator.ts';
 import { membersOf, type Subject, textOf } from './subject.ts';
 
@@ -21,7 +22,8 @@ export function outsideMesh(subject: Subject, labelsOf: NamespaceLabels): Verdic
   if (textOf(subject.at('workload', localConfig)) === 'true') {
     return skips('local-config', 'not applied to a cluster (local-config)');
   }
-  if (subject.stateAt('template', []) !== 'map') return withoutTemplate(subject);
+  const isElsewhere = hasTemplateElsewhere(subject.kind, (path) => subject.at('workload', path));
+  if (isElsewhere || subject.stateAt('template', []) !== 'map') return withoutTemplate(subject);
   const pod = decidingPodFacts((path) => subject.at('template', path));
   const namespace = name === undefined ? {} : { name, labels: labelsOf(name) };
   const membership = membershipOf({ pod, namespace });

@@ -2,6 +2,7 @@
 
 import { clone, isObject, type JsonObject, type JsonValue, objectAt, textAt, valueAt } from '../../std/json.ts';
 import { type InjectionPolicy, type KindTable, kindTable, templatePath } from '../../workload/index.ts';
+import { hasTemplateElsewhere } from '../../workload/manifests/index.ts';
 import type { InjectorConfig } from './config.ts';
 import { type Because, decide } from './decide.ts';
 import { inject } from './inject.ts';
@@ -43,7 +44,8 @@ type Subject = Pick<WorkloadRequest, 'object' | 'kinds' | 'namespace' | 'compat'
 function placeOf({ object, compat, kinds = builtInKinds }: Subject): Place | undefined {
   const kind = textAt(object, 'kind') ?? '';
   const template = compat === 'istio' && unknownToIstio.has(kind) ? undefined : templatePath(kinds, object);
-  if (template === undefined) return undefined;
+  if (template === undefined || hasTemplateElsewhere(kind, (path) => valueAt<JsonValue>(object, path)))
+    return undefined;
   // Istio reads and writes the metadata of a CronJob's Job instead of its pod's.
   const metadata = compat === 'istio' && kind === 'CronJob' ? ['spec', 'jobTemplate'] : template;
   return { spec: template, metadata };

@@ -3,6 +3,7 @@
 export { type ManifestFacts, readWorkloads } from './read-workloads.ts';
 export {
   deploymentConfigKey,
+  hasTemplateElsewhere,
   type Identity,
   readIdentity,
   readWorkload,

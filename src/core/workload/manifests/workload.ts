@@ -85,6 +85,11 @@ export function deploymentConfigKey(key: string): string {
   return key.replace(/\/ReplicationController\/(.+)-\d+$/, '/DeploymentConfig/$1');
 }
 
+/** Whether a Rollout uses the pod template of another workload. Its own can exist, but Argo rejects it unless it stays empty. */
+export function hasTemplateElsewhere(kind: string, at: (path: readonly string[]) => unknown): boolean {
+  return kind === 'Rollout' && typeof at(['spec', 'workloadRef', 'name']) === 'string';
+}
+
 /** `rule` says where the pod template is; without it, it is ''. */
 export function readIdentity({ tape, number }: ParsedDocument, object: ManifestObject, rule?: KindRule): Identity {
   const metadata = childOf(tape, object.root, 'metadata');
