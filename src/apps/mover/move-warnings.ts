@@ -22,6 +22,7 @@ import type { Cluster } from '../../ports/cluster.ts';
 import { skipIfTransient } from '../shared/skipped-check.ts';
 import type { PodMove } from './move-context.ts';
 import { undoneByRestart } from './new-pod.ts';
+import { readNodeSubsets } from './node-subsets.ts';
 import { readController } from './pod-controller.ts';
 import { readRollOut } from './restart-obstacles.ts';
 import { readRevertedServices } from './reverted-services.ts';
@@ -60,7 +61,8 @@ async function readAll(cluster: Cluster, pod: Pod, move: PodMove, request: Reque
   const { namespace, name, destination, injected } = move;
   const undone = revision === undefined ? [] : await undoneByRestart(cluster, pod, move);
   const pinned = pinnedWarnings(pod, destination).map((each) => ({ ...each, path: `${namespace}/${name}` }));
-  const obstacle = (stuck && stuckObstacle(pod, stuck)) ?? (await readEntryObstacle(cluster, namespace, pod));
+  const ofReplicas = stuck && stuckObstacle(pod, stuck, await readNodeSubsets(cluster, namespace, pod));
+  const obstacle = ofReplicas ?? (await readEntryObstacle(cluster, namespace, pod));
   const rollOut = await readRollOut(cluster, namespace, pod);
   const staying = stayingBridge(pod, { namespace, image: destination.image, nowMs, rollOut }, obstacle);
   const settings = [

@@ -3,7 +3,6 @@ import {
   availabilityWait,
   hasRivals,
   needsRollOutCheck,
-  nodeSubsetService,
   type Pod,
   type RestartPermission,
   restartObstacle,
@@ -12,7 +11,8 @@ import {
 } from '../../core/sidecar/handover/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
 import { leanPod, leanService } from './lean-objects.ts';
-import { listAt, listIfAllowed } from './list-at.ts';
+import { listAt } from './list-at.ts';
+import { readNodeSubsets } from './node-subsets.ts';
 import { readController } from './pod-controller.ts';
 import { readObstacle } from './restart-obstacles.ts';
 import { readEntryObstacle } from './service-entries.ts';
@@ -48,9 +48,4 @@ export async function readPermission(
     return { permission, services };
   const wait = await readController(cluster, namespace, pod, (each) => availabilityWait(pod, each, state));
   return { permission: wait ?? permission, services };
-}
-
-function readNodeSubsets(cluster: Cluster, namespace: string, pod: Pod): Promise<readonly string[]> {
-  const path = `/apis/networking.istio.io/v1beta1/namespaces/${namespace}/destinationrules`;
-  return listIfAllowed(cluster, path, (rule) => nodeSubsetService(rule, pod));
 }

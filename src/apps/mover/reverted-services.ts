@@ -6,6 +6,7 @@ import { controllerKey, controllerReference } from '../../core/workload/index.ts
 import type { Cluster } from '../../ports/cluster.ts';
 import { leanPod, leanService } from './lean-objects.ts';
 import { listAt } from './list-at.ts';
+import { readNodeSubsets } from './node-subsets.ts';
 
 const field = 'publishNotReadyAddresses';
 const ready = { type: 'Ready', status: 'True' };
@@ -31,7 +32,14 @@ export async function readRevertedServices(cluster: Cluster, namespace: string, 
   // Before the restart, the move waits until the other pods have got ready, or have ended.
   const staying = (await listAt(cluster, `${path}/pods`, leanPod)).filter((each) => !isDeleted(each));
   const pods = staying.map((each) => ({ ...each, status: { ...each.status, conditions: [ready] } }));
-  const permission = restartPermission(pod, { pods, services, restarting: new Set(), nowMs: Number.POSITIVE_INFINITY });
+  const nodeSubsets = await readNodeSubsets(cluster, namespace, pod);
+  const permission = restartPermission(pod, {
+    pods,
+    services,
+    nodeSubsets,
+    restarting: new Set(),
+    nowMs: Number.POSITIVE_INFINITY,
+  });
   const published = permission.kind === 'publish' ? permission.services : [];
   return published.map(({ metadata: { name } }) => warningOf({ namespace, name }, risks.get(name) ?? applied));
 }

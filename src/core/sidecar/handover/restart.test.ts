@@ -105,7 +105,11 @@ for (const [host, subsetNode, otherNode, expected] of [
   ['*.shop.svc.cluster.local', 'a', 'b', 'publish'],
   ['x0', 'a', 'a', 'now'],
   ['x0', 'b', 'b', 'now'],
+  ['*.local', 'a', 'b', 'publish'],
   ['other', 'a', 'b', 'now'],
+  ['x0.other.svc.cluster.local', 'a', 'b', 'now'],
+  ['*.other.svc.cluster.local', 'a', 'b', 'now'],
+  ['*.example.test', 'a', 'b', 'now'],
 ] as const)
   test(`with a subset of ${host} for the node ${subsetNode} and a replica on ${otherNode}, a pod on a may restart: ${expected}`, () => {
     const on = (name: string, nodeName: string): Pod => ({
@@ -114,7 +118,7 @@ for (const [host, subsetNode, otherNode, expected] of [
       status,
     });
     const rule = { spec: { host, subsets: [{ labels: { 'kubernetes.io/hostname': subsetNode } }] } };
-    const nodeSubsets = [nodeSubsetService(rule, on('web', 'a')) ?? []].flat();
+    const nodeSubsets = [nodeSubsetService(rule, on('web', 'a'), 'shop') ?? []].flat();
     const known = { ...state, pods: [on('replica', otherNode)], services: servicesFor(1), nodeSubsets };
     assert.equal(restartPermission(on('web', 'a'), known).kind, expected);
   });

@@ -70,7 +70,7 @@ export const restartingShare = 0.1;
 
 interface NamespaceState extends PodsState {
   readonly services: readonly Service[];
-  /** The results of `nodeSubsetService`. */
+  /** The Services with a subset that selects the pod by its node; `*` for all. */
   readonly nodeSubsets?: Names;
 }
 

@@ -31,8 +31,12 @@ export function readyOrStuck(pods: readonly Pod[], nowMs: number): readonly Pod[
 }
 
 /** Why the pod's own proxy will not restart; undefined if it may. */
-export function stuckObstacle(pod: Pod, { pods, services }: StuckPods): string | undefined {
-  const permission = restartPermission(pod, { pods, services, restarting: new Set(), nowMs: 0 });
+export function stuckObstacle(
+  pod: Pod,
+  { pods, services }: StuckPods,
+  nodeSubsets: readonly string[] = [],
+): string | undefined {
+  const permission = restartPermission(pod, { pods, services, nodeSubsets, restarting: new Set(), nowMs: 0 });
   if (permission.kind !== 'alone') return undefined;
   const { service, other } = permission;
   return pods.some((each) => each.metadata.name === other && !isPodReady(each))
