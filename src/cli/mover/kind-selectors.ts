@@ -2,12 +2,12 @@
 // the new one, without end.
 import type { PodIndex } from '../../core/progress/moves/index.ts';
 import type { FleetKind } from '../../core/rollout/fleet/index.ts';
-import type { ObjectType, Selecting } from '../../core/workload/index.ts';
+import { type ObjectType, qualifiedKind, type Selecting } from '../../core/workload/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { listSelectors } from '../shared/list-selectors.ts';
 import { servedKinds } from '../shared/served-kinds.ts';
 
-/** Reads only kinds that own pods of the namespace, so that their outage delays no other moves. Skips kinds that the account may not list. */
+/** Reads only the kinds that own pods of the namespace. Skips kinds that the account may not list. */
 export async function readKindSelectors(
   cluster: ApiServer,
   namespace: string,
@@ -15,12 +15,14 @@ export async function readKindSelectors(
 ): Promise<readonly Selecting[]> {
   if (kinds.length === 0) return [];
   const own = Iterator.from(pods).filter(({ metadata }) => metadata.namespace === namespace);
-  const owners = new Set(own.map(({ metadata }) => metadata.ownerReferences?.[0]?.kind));
+  const owners = new Set(own.map(({ metadata }) => nameOf(metadata.ownerReferences?.[0] ?? {})));
   const served = await servedKinds(
     cluster,
-    kinds.filter(({ kind }) => owners.has(kind)),
+    kinds.filter((each) => owners.has(nameOf(each))),
     { skipsForbidden: true },
   );
   const types = served.map(({ type }): ObjectType => [`${type.group}/${type.version}`, type.kind, type.plural]);
   return await listSelectors(cluster, types, { namespace, onForbidden: () => {} });
 }
+
+const nameOf = (type: Parameters<typeof qualifiedKind>[0]) => qualifiedKind(type) ?? type.kind;

@@ -28,3 +28,20 @@ test('a hold reads the network policies of its own and of the root namespace, bu
   assert.equal(found.map(({ namespace }) => namespace).join(), 'shop,istio-system');
   await assert.rejects(readSelecting('shop', false), /HTTP 500/);
 });
+
+test('an outage of a custom kind stops upgrades in the namespaces of its pods, but no hold', async () => {
+  const send = async ({ path }: { readonly path: string }) => ({
+    status: path.includes('kruise') ? 500 : 200,
+    body: { items: [] },
+  });
+  const type = { apiVersion: 'apps.kruise.io/v1beta1', kind: 'StatefulSet' };
+  const groups = [
+    { metadata: { namespace: 'shop', ownerReferences: [type] } },
+    { metadata: { namespace: 'other', ownerReferences: [{ kind: 'StatefulSet' }] } },
+  ];
+  const readRules = () => ({ files: { fleet: { kinds: [{ ...type, template: '/spec/template' }] } } });
+  const inputs = { cluster: { send }, caches: { pods: { groups: () => groups } }, readRules, nowMs: () => 0 };
+  const { readSelecting } = podSources(inputs as unknown as Inputs);
+  await assert.rejects(readSelecting('shop', false), /500/);
+  assert.deepEqual([await readSelecting('shop', true), await readSelecting('other', false)], [[], []]);
+});

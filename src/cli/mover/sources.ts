@@ -89,7 +89,9 @@ function waySources({ cluster, caches, readRules, nowMs }: Inputs) {
         kinds: readRules().files.fleet.kinds,
         pods: caches.pods.groups(),
       });
-      return (await Promise.all([(isUrgent ? readForUrgent : readAll)(namespace), custom])).flat();
+      // An outage of a custom kind must not stop the holds and rollbacks of a whole namespace.
+      const lists = isUrgent ? [readForUrgent(namespace), custom.catch(() => [])] : [readAll(namespace), custom];
+      return (await Promise.all(lists)).flat();
     },
     readMetrics: (namespace: string) => readMetrics(cluster, namespace),
     readStuck: (namespace: string) => readStuckPods(cluster, namespace, nowMs()),
