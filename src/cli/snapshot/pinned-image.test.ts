@@ -100,5 +100,5 @@ for (const [owner, listed, revision, more, because] of [
     await writeFile(join(cwd, 'objects.yaml'), documents.join('\n---\n'));
     await writeFile(join(cwd, 'rollouts.yml'), files['rollouts.yml']);
     const { stdout, stderr } = await capture(['status', '--manifests=objects.yaml', '-o', 'wide'], { cwd });
-    assert.match(stdout, new RegExp(`${owner.kind}/${owner.metadata.name}[^]*${because}`), stderr);
+    assert.match(stdout, new RegExp(`${owner.kind}/${owner.metadata.name}.* ${because} `), stderr);
   });

@@ -30,7 +30,7 @@ export interface Running
   /** The different labels of its pods. An operator may give one pod `role: primary`. */
   readonly labelSets: Labels[];
   namedServices?: readonly string[];
-  /** The proxy image that one of its pods names. It counts for workloads without a pod template. */
+  /** Of the proxy images that its pods name, the first in sorted order. It counts for workloads without a pod template. */
   pinnedImage?: string;
   renewing?: Map<string, number>;
   moving?: Map<string, number>;
@@ -139,7 +139,8 @@ export function countRunning(
 }
 
 function addProxy(workload: Running, { proxy, renewsAt, move, namedServices, pinnedImage }: PodProxy): void {
-  if (pinnedImage !== undefined) workload.pinnedImage ??= pinnedImage;
+  if (pinnedImage !== undefined && pinnedImage <= (workload.pinnedImage ?? pinnedImage))
+    workload.pinnedImage = pinnedImage;
   increment(proxy, workload.counts);
   if (namedServices !== undefined) workload.namedServices = union(workload.namedServices, namedServices);
   if (renewsAt !== proxy) workload.renewing = increment(renewsAt, workload.renewing);

@@ -29,7 +29,7 @@ export interface WorkloadFacts {
   /** The template's revision label. */
   readonly revision: string | undefined;
   readonly selectsRevision: boolean;
-  /** A Job whose selector Krispr does not read, so an existing label of its pods stays. */
+  /** Of a Job. Krispr does not read its selector, and so does not change the revision label of its pods. */
   readonly hasManualSelector?: boolean;
   readonly createdMs?: number | undefined;
   /** The time of the deploy, if CI wrote it into its metadata. */

@@ -66,7 +66,9 @@ const clusterShape = {
         controllerKind: name
           .optional()
           .describe('The kind of the object that controls it, such as that of an operator.'),
-        pinnedImage: name.optional().describe('The proxy image that its pod template names.'),
+        pinnedImage: name
+          .optional()
+          .describe('The proxy image that its pod template names. Without a template, one that its pods name.'),
         forwardsHooks: z
           .literal(true)
           .optional()
