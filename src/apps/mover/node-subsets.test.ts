@@ -19,7 +19,7 @@ for (const [destinationrules, expected] of [
   [[rule], ['publish', 'service-reverted']],
   [[], ['now']],
 ] as const)
-  test(`with ${destinationrules.length} subsets for its node, a pod with a replica elsewhere gets: ${expected.join(', ')}`, async () => {
+  test(`with ${destinationrules.length} subsets for a pod's node and a replica on another node, the results are ${expected.join(' and ')}`, async () => {
     const lists = { pods: [podOn('a'), podOn('b')], services: [service], destinationrules };
     const send = async ({ path }: { readonly path: string }) => {
       const [, items = []] = Object.entries(lists).find(([plural]) => path.includes(`/${plural}`)) ?? [];

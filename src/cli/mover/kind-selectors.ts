@@ -15,14 +15,14 @@ export async function readKindSelectors(
 ): Promise<readonly Selecting[]> {
   if (kinds.length === 0) return [];
   const own = Iterator.from(pods).filter(({ metadata }) => metadata.namespace === namespace);
-  const owners = new Set(own.map(({ metadata }) => nameOf(metadata.ownerReferences?.[0] ?? {})));
+  const owners = new Set(own.map(({ metadata }) => kindOf(metadata.ownerReferences?.[0] ?? {})));
   const served = await servedKinds(
     cluster,
-    kinds.filter((each) => owners.has(nameOf(each))),
+    kinds.filter((each) => owners.has(kindOf(each))),
     { skipsForbidden: true },
   );
   const types = served.map(({ type }): ObjectType => [`${type.group}/${type.version}`, type.kind, type.plural]);
   return await listSelectors(cluster, types, { namespace, onForbidden: () => {} });
 }
 
-const nameOf = (type: Parameters<typeof qualifiedKind>[0]) => qualifiedKind(type) ?? type.kind;
+const kindOf = (type: Parameters<typeof qualifiedKind>[0]) => qualifiedKind(type) ?? type.kind;

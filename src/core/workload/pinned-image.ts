@@ -72,7 +72,7 @@ export const brokenAgentText =
 
 const longestImage = 1000;
 
-/** The result is limited in length, so that a program can keep it for many objects. */
+/** `pinnedImage` of a pod or template. A long name is cut, so that a program can keep the result for many objects. */
 export function pinnedImageOf(pod: object): string | undefined {
   const image = pinnedImage((path) => valueAt(pod as JsonValue, path));
   return image && detachText(image.slice(0, longestImage));

@@ -101,6 +101,7 @@ export function lostProxyFindings(
 ): readonly Problem[] {
   const { rules, hasKrispr, labelsOf } = injection;
   if (hasKrispr && rules === undefined) return [];
+  // The template of a running pod can be in another workload: in a DeploymentConfig, or in the one that a Rollout names.
   const templates = new Map(workloads.flatMap(({ key, templateIn }) => (templateIn ? [[key, templateIn]] : [])));
   const running = new Set(
     proxies.flatMap(({ workload: key }) => [key, templates.get(key) ?? deploymentConfigKey(key)]),

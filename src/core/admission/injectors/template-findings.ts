@@ -143,8 +143,8 @@ function isCorrected(workload: WorkloadFacts, injection: Injection): boolean {
     .map(({ selector }) => serviceMatch(forTemplate(selector, podLabels).matchLabels ?? {}, podLabels));
   const countsPossible = isPolicy || isInjected(workload, injection);
   const isSelected = matches.includes('certain') || (countsPossible && matches.includes('possible'));
-  const isUnread = workload.hasManualSelector === true && (workload.revision ?? '') !== '';
-  return !selectsRevision && !isUnread && !isSelected && assignsServed(namespace, injection);
+  const keepsLabel = workload.hasManualSelector === true && (workload.revision ?? '') !== '';
+  return !selectsRevision && !keepsLabel && !isSelected && assignsServed(namespace, injection);
 }
 
 /** Whether Krispr can give new pods of the namespace a revision that an injector serves. Without rollouts.yml, ordinary namespaces count as assigned. */

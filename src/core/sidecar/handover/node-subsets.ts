@@ -1,19 +1,24 @@
 // istiod gives each endpoint the name of its node as a label. If a subset of a DestinationRule selects by it, other nodes cannot take a pod's requests.
 import { detachText } from '../../std/detach.ts';
 import { type JsonObject, objectAt, objectsAt, textAt } from '../../std/json.ts';
-import { forPod, selects, textMap } from '../../workload/index.ts';
+import { forPod, type Labels, selects, textMap } from '../../workload/index.ts';
 import type { Pod } from './pod.ts';
 
-export const hostnameKey = 'kubernetes.io/hostname';
+const hostnameKey = 'kubernetes.io/hostname';
 
-/** The Service of the namespace for which a DestinationRule selects the pod by its node; `*` for all, undefined for none. */
+/** If a subset of the rule selects the pod by its node, returns the name of the rule's Service. `*` stands for all Services of the namespace. */
 export function nodeSubsetService(rule: JsonObject, pod: Pod, namespace: string): string | undefined {
   const spec = objectAt(rule, 'spec');
-  const labels = { ...pod.metadata.labels, [hostnameKey]: pod.spec.nodeName ?? '' };
   const isSelected = objectsAt(spec, 'subsets')
     .map((subset) => textMap(subset['labels']))
-    .some((matchLabels) => hostnameKey in matchLabels && selects(forPod({ matchLabels }, labels), labels));
+    .some((labels) => hostnameKey in labels && maySelectEndpoint(labels, pod));
   return isSelected ? serviceOf(textAt(spec, 'host') ?? '', namespace) : undefined;
+}
+
+/** Whether the labels of a subset or of a ServiceEntry may select the pod. They can also name its node. */
+export function maySelectEndpoint(matchLabels: Labels, { metadata, spec: { nodeName } }: Pod): boolean {
+  const labels = { ...metadata.labels, ...(nodeName !== undefined && { [hostnameKey]: nodeName }) };
+  return Object.keys(matchLabels).length > 0 && selects(forPod({ matchLabels }, labels), labels);
 }
 
 /** The domain of the cluster is not known, so any text may follow `svc`. */

@@ -111,7 +111,7 @@ for (const [host, subsetNode, otherNode, expected] of [
   ['*.other.svc.cluster.local', 'a', 'b', 'now'],
   ['*.example.test', 'a', 'b', 'now'],
 ] as const)
-  test(`with a subset of ${host} for the node ${subsetNode} and a replica on ${otherNode}, a pod on a may restart: ${expected}`, () => {
+  test(`pod on node a, replica on node ${otherNode}, subset of ${host} for node ${subsetNode}: the permission is ${expected}`, () => {
     const on = (name: string, nodeName: string): Pod => ({
       metadata: { name, labels },
       spec: { ...pod.spec, nodeName },

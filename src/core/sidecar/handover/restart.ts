@@ -1,8 +1,8 @@
 // Whether the pod's own proxy may restart while a bridge serves the pod. The pod is not ready for about a second then.
 
-import { controllerKey, forPod, type Labels, selects } from '../../workload/index.ts';
+import { controllerKey, type Labels, selects } from '../../workload/index.ts';
 import { startKey } from './bridge.ts';
-import { hostnameKey } from './node-subsets.ts';
+import { maySelectEndpoint } from './node-subsets.ts';
 import { type Peer, type PodsState, peersOf } from './peers.ts';
 import { isPodReady, type Pod } from './pod.ts';
 import { recordKey, recordOf } from './record.ts';
@@ -52,11 +52,8 @@ export function servicesOf(pod: Pod, services: readonly Service[]): readonly Ser
  * @returns why the pod's own proxy must not restart; undefined if no ServiceEntry prevents it
  */
 export function entryObstacle(pod: Pod, entries: readonly ServiceEntry[]): string | undefined {
-  const { nodeName } = pod.spec;
-  const labels = { ...pod.metadata.labels, ...(nodeName !== undefined && { [hostnameKey]: nodeName }) };
-  const maySelect = (matchLabels: Labels = {}): boolean =>
-    Object.keys(matchLabels).length > 0 && selects(forPod({ matchLabels }, labels), labels);
-  const entry = isPodReady(pod) && entries.find(({ spec }) => maySelect(spec?.workloadSelector?.labels));
+  const entry =
+    isPodReady(pod) && entries.find(({ spec }) => maySelectEndpoint(spec?.workloadSelector?.labels ?? {}, pod));
   if (!entry) return undefined;
   return `a restart of its proxy would cut connections through ServiceEntry ${entry.metadata.name}`;
 }

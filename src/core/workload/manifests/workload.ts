@@ -80,12 +80,12 @@ export function workloadKey(workload: Pick<Workload, 'namespace' | 'kind' | 'nam
   return `${workload.namespace ?? ''}/${workload.kind}/${workload.name}`;
 }
 
-/** For the key of a ReplicationController `NAME-N`, that of the DeploymentConfig that may have created it. Other keys stay the same. */
+/** Changes `shop/ReplicationController/web-3` to `shop/DeploymentConfig/web`, which may be its owner. Returns other keys unchanged. */
 export function deploymentConfigKey(key: string): string {
   return key.replace(/\/ReplicationController\/(.+)-\d+$/, '/DeploymentConfig/$1');
 }
 
-/** Whether a Rollout uses the pod template of another workload. Its own can exist, but Argo rejects it unless it stays empty. */
+/** Whether a Rollout uses the pod template of another workload. Argo rejects such a Rollout if its own template has labels or annotations. */
 export function hasTemplateElsewhere(kind: string, at: (path: readonly string[]) => unknown): boolean {
   return kind === 'Rollout' && typeof at(['spec', 'workloadRef', 'name']) === 'string';
 }
