@@ -26,7 +26,9 @@ import { application, newRepository } from './support/repository.ts';
 const names = ['web', 'cart', 'stock'] as const;
 const repository = newRepository(names.map((name) => application({ name })));
 const [older, newer] = revisions;
+// A long guard and a low load, because on a busy machine proxies remove endpoints late.
 const guardSeconds = 15;
+const light = { pace: 0.3, replicas: 2 };
 let connection: Connection;
 
 before(async () => {
@@ -107,23 +109,26 @@ test('with the shutdown guard, a roll-out under load loses no request', async ()
 });
 
 async function expectNoLoss(cells: readonly Cell[], guard: number | undefined): Promise<void> {
-  const losses = await rollOut(cells, guard);
+  const losses = await rollOut(cells, guard, light);
   assert.deepEqual(
     losses.map(({ lost }) => lost),
     cells.map(() => []),
   );
 }
 
-/** Uses a low load and a long guard, because on a busy machine proxies remove endpoints late. */
-async function rollOut(cells: readonly Cell[], guard: number | undefined, pace = 0.3): Promise<readonly Loss[]> {
+async function rollOut(
+  cells: readonly Cell[],
+  guard: number | undefined,
+  { pace, replicas }: typeof light,
+): Promise<readonly Loss[]> {
   const share = { least: 0.1, pace };
-  const [losses = []] = await rollOutUnderLoad({ cells, share, guardSeconds: guard, rounds: 1 });
+  const [losses = []] = await rollOutUnderLoad({ cells, share, replicas, guardSeconds: guard, rounds: 1 });
   return losses;
 }
 
 test('a roll-out loses requests without the guard, and none once Krispr adds it at admission', async () => {
   const unguardedCell: Cell = { application: 'exit', sidecar: 'classic' }; // manifests and CI do not add the guard here
-  const [without] = await rollOut([unguardedCell], undefined, 1);
+  const [without] = await rollOut([unguardedCell], undefined, { pace: 1, replicas: 3 });
   assert.notDeepEqual(without?.lost, [], `${without?.sent} were sent`);
   repository.write('fairway.yml', `${knownRevisions}mutators: {shutdown-guard: {seconds: ${guardSeconds}}}\n`);
   await until('the server uses the new fairway.yml', () => isGuarded(dryRun()));

@@ -54,7 +54,7 @@ export const applications = {
       CALL_URL: 'http://client:9001/',
       REPORT_URL: 'http://client:9000/report',
     },
-    graceSeconds: 60,
+    graceSeconds: 150, // on a busy machine, its calls can take more than a minute
   },
   stream: {
     description: 'streams of 20 s; closes its listener and finishes running requests',

@@ -21,6 +21,8 @@ export interface RollOuts {
   readonly rounds: number;
   /** Factors for a cell's minimum number of calls and for its calls per second. */
   readonly share?: { readonly least: number; readonly pace: number };
+  /** The pods of each cell; 3 by default. */
+  readonly replicas?: number;
   readonly onRound?: (losses: readonly Loss[]) => void;
 }
 
@@ -30,12 +32,12 @@ interface Report {
   readonly failed: readonly string[];
 }
 
-const replicas = 3;
+const usualReplicas = 3;
 const fullLoad = { least: 1, pace: 1 };
 
 /** The losses of each cell, one list per round. The client must already run. */
 export async function rollOutUnderLoad(wanted: RollOuts): Promise<readonly (readonly Loss[])[]> {
-  const repository = newRepository(wanted.cells.map((cell) => manifestOf(cell)));
+  const repository = newRepository(wanted.cells.map((cell) => manifestOf(cell, wanted.replicas ?? usualReplicas)));
   const names = wanted.cells.map(cellName);
   try {
     const [from, to] = revisions;
@@ -61,7 +63,7 @@ function fleetFile({ guardSeconds }: RollOuts): string {
 }
 
 async function round(
-  { cells, share = fullLoad }: RollOuts,
+  { cells, share = fullLoad, replicas = usualReplicas }: RollOuts,
   repository: Repository,
   to: Revision,
 ): Promise<readonly Loss[]> {
@@ -73,7 +75,7 @@ async function round(
   const losses: Loss[] = [];
   for (const cell of cells) {
     const { sent, lost } = await endOfLoad(cellName(cell));
-    const calls = callsOf(cell, reports);
+    const calls = callsOf(cell, reports, replicas);
     losses.push({ sent: sent + calls.made, lost: [...lost, ...calls.lost], rollOutSeconds });
   }
   return losses;
@@ -99,12 +101,16 @@ async function move(repository: Repository, names: readonly string[], to: Revisi
 }
 
 /** The calls that the application made itself. A pod without a report counts as a lost call. */
-function callsOf(cell: Cell, reports: readonly Report[]): { readonly made: number; readonly lost: readonly string[] } {
+function callsOf(
+  cell: Cell,
+  reports: readonly Report[],
+  replicas: number,
+): { readonly made: number; readonly lost: readonly string[] } {
   if (cell.application !== 'call-out') return { made: 0, lost: [] };
   const cellReports = reports.filter(({ pod }) => pod.startsWith(`${cellName(cell)}-`));
   const missing = Array.from(
     { length: Math.max(0, replicas - cellReports.length) },
-    () => 'a pod did not report its calls',
+    () => 'a pod did not report its calls; its grace period may have ended',
   );
   return {
     made: cellReports.reduce((sum, { calls }) => sum + calls, 0),
@@ -112,7 +118,7 @@ function callsOf(cell: Cell, reports: readonly Report[]): { readonly made: numbe
   };
 }
 
-function manifestOf(cell: Cell): string {
+function manifestOf(cell: Cell, replicas: number): string {
   const { kind, env, graceSeconds } = profileOf(cell.application);
   return application({
     name: cellName(cell),
@@ -120,7 +126,7 @@ function manifestOf(cell: Cell): string {
     annotations: {
       'sidecar.istio.io/nativeSidecar': String(cell.sidecar === 'native'),
       'traffic.sidecar.istio.io/excludeOutboundPorts': '9000', // reports bypass the proxy
-      'sidecar.istio.io/proxyCPU': '50m', // so that all pods fit on a node with two cores
+      'sidecar.istio.io/proxyCPU': '25m', // so that all pods fit on a node with two cores
     },
     env,
     ...(kind === 'http2' ? { protocol: kind } : {}),

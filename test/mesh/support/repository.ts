@@ -45,7 +45,7 @@ export interface Application {
 
 /**
  * A Deployment and its Service. HTTP probes use HTTP/1.1, so an HTTP/2 application has a TCP probe. The probe's limits are generous, because
- * the machine is busy.
+ * the machine is busy. Without a CPU request, the application would then get almost no time, and could not end within its grace period.
  */
 export function application({ name, protocol = 'http', ...rest }: Application): string {
   const { replicas = 1, annotations = {}, env = {}, graceSeconds = 30 } = rest;
@@ -74,6 +74,7 @@ spec:
           args: [/app.ts]
           env: ${JSON.stringify(variables)}
           ports: [{containerPort: 8080}]
+          resources: {requests: {cpu: 25m}}
           readinessProbe: {${probe}, periodSeconds: 1, timeoutSeconds: 10, failureThreshold: 30}
 `;
 }
