@@ -50,11 +50,11 @@ interface Result {
   readonly stderr: string;
 }
 
-/** Runs a script in which `fairway` is the built program. */
+/** Runs a script in which `fairway` is the built program. An endless loop ends by the limit of CPU time, which a busy machine does not use up. */
 function runShell(script: string, cwd: string): Promise<Result> {
-  const command = `set -o pipefail; fairway() { '${process.execPath}' '${join(built, 'fairway.js')}' "$@"; }\n${script}`;
+  const command = `set -o pipefail; ulimit -t 20; fairway() { '${process.execPath}' '${join(built, 'fairway.js')}' "$@"; }\n${script}`;
   const { promise, resolve } = Promise.withResolvers<Result>();
-  execFile('bash', ['-c', command], { cwd, timeout: 20_000 }, (error, stdout, stderr) =>
+  execFile('bash', ['-c', command], { cwd, timeout: 600_000 }, (error, stdout, stderr) =>
     resolve({ code: error === null ? 0 : (error.code ?? error.signal), stdout, stderr }),
   );
   return promise;
