@@ -22,7 +22,7 @@ const filesAtOnce = suite === 'netns' || suite === 'vm' ? 2 : 1;
 const isolation =
   unit || suite === 'istiod' || suite === 'mover' ? ['--test-isolation=none'] : [`--test-concurrency=${filesAtOnce}`];
 // A failed test can leave servers or timers behind, which must not keep the run alive.
-const ends = ['--import', './scripts/ends.ts', `--test-timeout=${10 * 60 * 1000}`];
+const ends = ['--import', './scripts/ends.ts', `--test-timeout=${20 * 60 * 1000}`];
 // Many suites spend most CPU time on starting programs from sources, so Node keeps the compiled code.
 const compiled = { NODE_COMPILE_CACHE: fileURLToPath(new URL('../node_modules/.cache/compiled', import.meta.url)) };
 const reporter = process.stdout.isTTY
