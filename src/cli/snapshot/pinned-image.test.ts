@@ -78,15 +78,17 @@ const config = object('apps.openshift.io/v1', 'DeploymentConfig', 'web', {
 });
 const controller = object('v1', 'ReplicationController', 'web-3');
 const database = object('example.test/v1', 'Database', 'web');
+const unpinned = object('apps/v1', 'StatefulSet', 'web', { template: { metadata: { labels: { app: 'web' } } } });
 
 for (const [owner, listed, revision, more, because] of [
   [database, [], '1-26-0', oldImage, 'pinned-image'],
   [database, [], '1-26-0', oldContainer, 'pinned-image'],
   [rollout, [rollout], '1-26-0', oldImage, 'pinned-image'],
+  [unpinned, [unpinned], '1-26-0', oldImage, 'pinned-image'],
   [controller, [config], '1-26-0', oldImage, 'pinned-image'],
   [controller, [config], '1-25-2', {}, 'selector'],
 ] as const)
-  test(`status finds ${because} for a ${owner.kind} without its own template, by ${Object.keys(more)[0] ?? 'its owner'}`, async (t) => {
+  test(`status finds ${because} for a ${owner.kind} whose own template does not show it, by ${Object.keys(more)[0] ?? 'its owner'}`, async (t) => {
     const cwd = await mkdtemp(join(tmpdir(), 'fairway-'));
     t.after(() => rm(cwd, { recursive: true }));
     const annotations = { ...more, 'sidecar.istio.io/status': JSON.stringify({ revision }) };

@@ -30,7 +30,7 @@ export interface Running
   /** The different labels of its pods. An operator may give one pod `role: primary`. */
   readonly labelSets: Labels[];
   namedServices?: readonly string[];
-  /** The proxy image that its pods name; the first in sorted order if they differ. Used for workloads without a pod template. */
+  /** The proxy image that its pods name; the first in sorted order if they differ. A webhook or an earlier template may have set it. */
   pinnedImage?: string;
   renewing?: Map<string, number>;
   moving?: Map<string, number>;

@@ -66,9 +66,7 @@ const clusterShape = {
         controllerKind: name
           .optional()
           .describe('The kind of the object that controls it, such as that of an operator.'),
-        pinnedImage: name
-          .optional()
-          .describe('The proxy image that its pod template names. Without a template, one that its pods name.'),
+        pinnedImage: name.optional().describe('A proxy image that its running pods name, or else its pod template.'),
         forwardsHooks: z
           .literal(true)
           .optional()

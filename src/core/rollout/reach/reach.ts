@@ -144,7 +144,7 @@ const texts: Readonly<Record<Unreached, readonly [text: string, hint: string]>> 
   ],
   'pinned-image': [
     'the pods name their own proxy image, which is not known to have the version of their revision, so only their control plane changes. With HTTP or TCP hooks, an agent older than 1.25 does not start under a newer istiod',
-    'remove the annotation sidecar.istio.io/proxyImage and set the image of a container istio-proxy to `auto`, or use a tag with the version of the revision',
+    'remove the annotation sidecar.istio.io/proxyImage and set the image of a container istio-proxy to `auto`, or use a tag with the version of the revision; then replace the pods',
   ],
   'proxy-too-new': [
     'the template contains a proxy that forwards hooks, so its pods do not start with an agent older than 1.25',
