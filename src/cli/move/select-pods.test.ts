@@ -21,6 +21,20 @@ test('pods that have ended or are ending are chosen only by their name', async (
   assert.deepEqual(await chosen('pod/ending'), ['ending']);
 });
 
+test('the pods of a DeploymentConfig are chosen by its name, and by that of their ReplicationController', async () => {
+  const podOf = (config: string) => {
+    const ownerReferences = [{ kind: 'ReplicationController', name: `${config}-3`, controller: true }];
+    return injectedPod('a', { metadata: { name: config, labels: { deploymentconfig: config }, ownerReferences } });
+  };
+  const items = ['web', 'cart'].map(podOf);
+  const send = ({ path }: { readonly path: string }) =>
+    Promise.resolve({ status: 200, body: { metadata: {}, items: path.includes('/pods') ? items : [] } });
+  for (const name of ['deploymentconfig/web', 'dc/web', 'rc/web-3']) {
+    const choice = { namespace: 'shop', workloads: [name], selector: undefined };
+    assert.deepEqual(await selectPods({ send, follow: () => assert.fail() }, choice), [items[0]], name);
+  }
+});
+
 test('a namespace whose pods are all ending is an error, except with --all-namespaces', async () => {
   const items = [injectedPod('a', { metadata: { name: 'ending', deletionTimestamp: '2026-01-01T00:00:00Z' } })];
   const send = () => Promise.resolve({ status: 200, body: { metadata: {}, items } });

@@ -1,5 +1,5 @@
 // Selects the pods that a call of `fairway move` names: by their workloads, by labels, or all of a namespace.
-import { isOver, type Pod, proxyOf } from '../../core/sidecar/handover/index.ts';
+import { deploymentConfigOf, isOver, type Pod, proxyOf } from '../../core/sidecar/handover/index.ts';
 import { UsageError } from '../../core/std/errors.ts';
 import { controllerKey, proxyRevision, type Selecting } from '../../core/workload/index.ts';
 import type { Cluster } from '../../ports/cluster.ts';
@@ -13,7 +13,7 @@ import {
 } from '../shared/selecting-objects.ts';
 import { sharedRead } from '../shared/shared-read.ts';
 
-/** kubectl's short names. */
+/** The short names of kubectl and oc. */
 const shortNames: Readonly<Record<string, string>> = {
   po: 'pod',
   deploy: 'deployment',
@@ -21,6 +21,8 @@ const shortNames: Readonly<Record<string, string>> = {
   ds: 'daemonset',
   rs: 'replicaset',
   cj: 'cronjob',
+  rc: 'replicationcontroller',
+  dc: 'deploymentconfig',
 };
 
 interface Choice {
@@ -100,9 +102,10 @@ async function ownersOf(cluster: Cluster, namespace: string): Promise<Owners> {
 }
 
 /** The pod, its controller, the controller's controller. */
-function chainOf({ metadata }: Pod, owners: Owners): readonly string[] {
+function chainOf(pod: Pod, owners: Owners): readonly string[] {
+  const { metadata } = pod;
   const first = controllerKey(metadata)?.toLowerCase();
-  const second = first === undefined ? undefined : owners.get(first);
+  const second = owners.get(first ?? '') ?? deploymentConfigOf(pod)?.toLowerCase();
   return [`pod/${metadata.name}`, ...[first, second].filter((key) => key !== undefined)];
 }
 

@@ -118,7 +118,7 @@ export {
   restoringPatch,
   rollOutPolicy,
 } from './publication.ts';
-export { readinessChangedMs, recoveryMs, replicaRefusal, trialMs } from './readiness.ts';
+export { deploymentConfigOf, readinessChangedMs, recoveryMs, replicaRefusal, trialMs } from './readiness.ts';
 export {
   addressKey,
   type Destination,

@@ -62,10 +62,14 @@ export function replicaRefusal(pod: Pod, revision: string, pods: readonly Pod[])
 /** The pods of a stuck roll-out have another ReplicaSet or ReplicationController. A Deployment and an Argo Rollout of one name count as one, because they usually share a template. */
 function workloadOf(pod: Pod): string | undefined {
   const { kind, name = '' } = ownerOf(pod) ?? {};
-  const config = kind === 'ReplicationController' ? pod.metadata.labels?.['deploymentconfig'] : undefined;
-  if (config !== undefined) return `DeploymentConfig/${config}`;
   const above = kind === 'ReplicaSet' ? nameWithoutHash(name, pod.metadata.labels) : undefined;
-  return above ?? controllerKey(pod.metadata);
+  return above ?? deploymentConfigOf(pod) ?? controllerKey(pod.metadata);
+}
+
+/** `DeploymentConfig/NAME`, from the label that OpenShift gives its pods; undefined for other pods. */
+export function deploymentConfigOf(pod: Pod): string | undefined {
+  const name = pod.metadata.labels?.['deploymentconfig'];
+  return name !== undefined && ownerOf(pod)?.kind === 'ReplicationController' ? `DeploymentConfig/${name}` : undefined;
 }
 
 function runsAsCreatedWith(pod: Pod, revision: string): boolean {
