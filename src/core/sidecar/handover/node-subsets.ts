@@ -15,10 +15,12 @@ export function nodeSubsetService(rule: JsonObject, pod: Pod, namespace: string)
   return isSelected ? serviceOf(textAt(spec, 'host') ?? '', namespace) : undefined;
 }
 
-/** Whether the labels of a subset or of a ServiceEntry may select the pod. They can also name its node. */
+/** Whether the labels of a subset or of a ServiceEntry may select the pod. They can also name its node. Reads only their keys, because a pod can have thousands of labels. */
 export function maySelectEndpoint(matchLabels: Labels, { metadata, spec: { nodeName } }: Pod): boolean {
-  const labels = { ...metadata.labels, ...(nodeName !== undefined && { [hostnameKey]: nodeName }) };
-  return Object.keys(matchLabels).length > 0 && selects(forPod({ matchLabels }, labels), labels);
+  const { labels = {} } = metadata;
+  const { [hostnameKey]: node = nodeName, ...others } = matchLabels;
+  const isOnNode = nodeName === undefined || node === nodeName;
+  return Object.keys(matchLabels).length > 0 && isOnNode && selects(forPod({ matchLabels: others }, labels), labels);
 }
 
 /** The domain of the cluster is not known, so any text may follow `svc`. */

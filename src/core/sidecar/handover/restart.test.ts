@@ -122,3 +122,11 @@ for (const [host, subsetNode, otherNode, expected] of [
     const known = { ...state, pods: [on('replica', otherNode)], services: servicesFor(1), nodeSubsets };
     assert.equal(restartPermission(on('web', 'a'), known).kind, expected);
   });
+
+test("subsets and ServiceEntries are compared without a copy of the pod's labels", () => {
+  const unlisted = new Proxy(labels, { ownKeys: () => assert.fail('all labels were read') });
+  const large: Pod = { metadata: { name: 'web', labels: unlisted }, spec: { ...pod.spec, nodeName: 'a' }, status };
+  const selector = { labels: { app: 'web', 'kubernetes.io/hostname': 'a' } };
+  assert.equal(nodeSubsetService({ spec: { host: 'web', subsets: [selector] } }, large, 'shop'), 'web');
+  assert.notEqual(entryObstacle(large, [{ metadata: { name: 'x' }, spec: { workloadSelector: selector } }]), undefined);
+});
