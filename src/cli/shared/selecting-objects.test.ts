@@ -51,6 +51,8 @@ for (const [plural, namespace, spec, count] of [
   ['envoyfilters', 'mesh', {}, 1],
   ['envoyfilters', 'shared', {}, 1],
   ['peerauthentications', 'shared', {}, 1],
+  ['peerauthentications', 'db', { mtls: { mode: 'DISABLE' } }, 1],
+  ['peerauthentications', 'db', { mtls: { mode: 'STRICT' } }, 0],
   ['envoyfilters', 'db', {}, 0],
 ] as const)
   test(`a pod of shop loses ${count} of the ${plural} in ${namespace}`, async () => {

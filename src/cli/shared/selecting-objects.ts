@@ -31,7 +31,7 @@ const controllers = [
 /** Many accounts have no right to list these, so a missing right is never an error. */
 const otherPolicies = [...pluginPolicyTypes, ...globalPolicyTypes];
 const skip = (): void => {};
-const exportedTypes = [...boundKinds, ...typesOf('DestinationRule', 'ServiceEntry')];
+const exportedTypes = [...boundKinds, ...typesOf('DestinationRule', 'ServiceEntry', 'PeerAuthentication')];
 /** These can select pods of other namespaces. */
 const peerTypes = [...typesOf('NetworkPolicy', 'Gateway', 'VirtualService'), ...otherPolicies];
 const localPolicies = [...typesOf('NetworkPolicy'), ...pluginPolicyTypes];
