@@ -107,7 +107,7 @@ function summariesOf(
   return workloads.map((workload, index) => {
     const of = facts[index] as WorkloadFacts;
     const injected = matching(injectors, labels.get(of.namespace) ?? {}, of.podLabels ?? {})[0]?.revision;
-    const pinnedImage = running.get(of.key)?.pinnedImage ?? workload.pinnedImage;
+    const pinnedImage = running.get(of.key)?.pin?.image ?? workload.pinnedImage;
     const own = summaryOf({ ...workload, pinnedImage }, { facts: of, injected, ownerLabel });
     const summary = injected !== undefined && isAmbient(of, labels) ? { ...own, hasAmbientProxy: true } : own;
     const isGateway = summary.kind === 'Gateway';
