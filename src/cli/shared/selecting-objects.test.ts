@@ -73,6 +73,27 @@ test('a ServiceEntry without the label counts if it selects pods by their revisi
     assert.equal(objects.map(({ kind }) => kind).join(), 'ServiceEntry');
 });
 
+for (const [spec, count] of [
+  [{ host: 'web.shop.svc.cluster.local', subsets: [{ labels }] }, 1],
+  [{ host: '*.shop.svc.example', subsets: [{ labels }] }, 1],
+  [{ host: 'web.example', subsets: [{ labels }] }, 1],
+  [{ host: '*', subsets: [{ labels }] }, 1],
+  [{ host: 'web.cart.svc.cluster.local', subsets: [{ labels }] }, 0],
+  [{ host: 'web', subsets: [{ labels }] }, 0],
+  [{ host: 'web.example', workloadSelector: { matchLabels: labels } }, 0],
+] as const)
+  test(`shop loses ${count} DestinationRules of another namespace with ${JSON.stringify(spec)}`, async () => {
+    const rule = { metadata: { name: 'x', namespace: 'edge' }, spec };
+    const send: ApiServer['send'] = async ({ path }) => ({
+      status: 200,
+      body: { items: /v1beta1\/destinationrules(?!.*labelSelector)/.test(path) ? [rule] : [] },
+    });
+    const pods = [{ namespace: 'shop', before: labels, after: { 'istio.io/rev': 'b' } }];
+    const versions = { versionOf: () => undefined, matches: () => false };
+    for (const objects of [await readSelectingFor({ send }, 'shop'), await readSelecting({ send })])
+      assert.equal(lostSelections(objects, pods, versions).length, count);
+  });
+
 test('the selector of a ServiceEntry in the root namespace is only for the pods there', () => {
   const entry = { kind: 'ServiceEntry', name: 'x', namespace: 'istio-system', path: [], crossesNamespaces: false };
   const near = (namespace: string) => isNear({ ...entry, selector: { matchLabels: labels } }, namespace);

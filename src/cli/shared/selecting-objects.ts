@@ -31,9 +31,9 @@ const controllers = [
 /** Many accounts have no right to list these, so a missing right is never an error. */
 const otherPolicies = [...pluginPolicyTypes, ...globalPolicyTypes];
 const skip = (): void => {};
-const exportedTypes = [...boundKinds, ...typesOf('DestinationRule', 'ServiceEntry', 'PeerAuthentication')];
+const exportedTypes = [...boundKinds, ...typesOf('ServiceEntry', 'PeerAuthentication')];
 /** These can select pods of other namespaces. */
-const peerTypes = [...typesOf('NetworkPolicy', 'Gateway', 'VirtualService'), ...otherPolicies];
+const peerTypes = [...typesOf('NetworkPolicy', 'Gateway', 'VirtualService', 'DestinationRule'), ...otherPolicies];
 const localPolicies = [...typesOf('NetworkPolicy'), ...pluginPolicyTypes];
 const labelled = `?labelSelector=${encodeURIComponent(revisionKey)}`;
 

@@ -1,5 +1,6 @@
 // All ways in which an object can depend on the revision of pods.
-import { asList, asObject, type JsonObject } from '../std/json.ts';
+import { detachText } from '../std/detach.ts';
+import { asList, asObject, type JsonObject, textAt } from '../std/json.ts';
 import { boundSelectors } from './bound-config.ts';
 import { istiodLimits } from './istiod-limits.ts';
 import { labelText, revisionKey } from './labels.ts';
@@ -7,10 +8,20 @@ import { selectorsByLabel } from './pod-selectors.ts';
 import type { PodSelector } from './selector.ts';
 
 export function selectorsByRevision(object: JsonObject): readonly PodSelector[] {
-  const all = [...boundSelectors(object), ...selectorsByLabel(object, revisionKey), ...istiodLimits(object)];
+  const ofPods = selectorsByLabel(object, revisionKey).map((each) => withRuleNamespaces(object, each));
+  const all = [...boundSelectors(object), ...ofPods, ...istiodLimits(object)];
   const exportTo = asList(asObject(object['spec'])['exportTo']).map(labelText);
   if (exportTo.length === 0 || exportTo.includes('*')) return all;
   // Istio's configuration applies only to clients in the namespaces that it is exported to.
   const namespaces = ['.', ...exportTo];
   return all.map((each) => (each.crossesNamespaces ? { ...each, namespaces } : each));
+}
+
+/** A subset of a DestinationRule selects the pods of its host. Only the name of a Service shows where they are. */
+function withRuleNamespaces(object: JsonObject, found: PodSelector): PodSelector {
+  if (object['kind'] !== 'DestinationRule') return found;
+  const host = textAt(asObject(object['spec']), 'host') ?? '*';
+  if (!found.path.includes('subsets') || !/[.*]/.test(host)) return { ...found, namespaces: ['.'] };
+  const [, namespace] = /^[^.]+\.([-a-z0-9]{1,63})\.svc(?:\.|$)/.exec(host) ?? [];
+  return namespace === undefined ? found : { ...found, namespaces: ['.', detachText(namespace)] };
 }
