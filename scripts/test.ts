@@ -21,8 +21,10 @@ const filesAtOnce = suite === 'netns' || suite === 'vm' ? 2 : 1;
 // With its own process, the time limit of a test would apply to the whole file of `mover`.
 const isolation =
   unit || suite === 'istiod' || suite === 'mover' ? ['--test-isolation=none'] : [`--test-concurrency=${filesAtOnce}`];
+/** The limit for a test, and for a file in its own process. On a slow machine, roll-outs and moves on a node take ten minutes. */
+const minutes = ['mesh', 'move', 'mover'].includes(suite) ? 18 : 10;
 // A failed test can leave servers or timers behind, which must not keep the run alive.
-const ends = ['--import', './scripts/ends.ts', `--test-timeout=${20 * 60 * 1000}`];
+const ends = ['--import', './scripts/ends.ts', `--test-timeout=${minutes * 60 * 1000}`];
 // Many suites spend most CPU time on starting programs from sources, so Node keeps the compiled code.
 const compiled = { NODE_COMPILE_CACHE: fileURLToPath(new URL('../node_modules/.cache/compiled', import.meta.url)) };
 const reporter = process.stdout.isTTY
