@@ -34,6 +34,7 @@ import { configurationsOf, entriesOf, namespacesOf, replicaSetsOf } from '../sha
 import type { Workload } from '../shared/lean-workload.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { factsOf, readWorkloads } from '../shared/workloads.ts';
+import { decidingImage } from './deciding-image.ts';
 import { installedRevisions } from './installed-revisions.ts';
 import { readActivity } from './read-activity.ts';
 import { countRunning, type Running, readProxies, withRunning } from './read-running.ts';
@@ -107,7 +108,7 @@ function summariesOf(
   return workloads.map((workload, index) => {
     const of = facts[index] as WorkloadFacts;
     const injected = matching(injectors, labels.get(of.namespace) ?? {}, of.podLabels ?? {})[0]?.revision;
-    const pinnedImage = running.get(of.key)?.pin?.image ?? workload.pinnedImage;
+    const pinnedImage = decidingImage(workload.pinnedImage, running.get(of.key)?.pinnedImage);
     const own = summaryOf({ ...workload, pinnedImage }, { facts: of, injected, ownerLabel });
     const summary = injected !== undefined && isAmbient(of, labels) ? { ...own, hasAmbientProxy: true } : own;
     const isGateway = summary.kind === 'Gateway';

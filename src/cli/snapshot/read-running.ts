@@ -23,7 +23,7 @@ import { deploymentConfigKey } from '../../core/workload/manifests/index.ts';
 import type { ApiServer } from '../../ports/cluster.ts';
 import { list, metadataOnly, type Named } from '../shared/list-objects.ts';
 import { customInjectionOfPod, runningPods } from '../shared/pods.ts';
-import { decidingPin, type Pin } from './deciding-pin.ts';
+import { decidingImage } from './deciding-image.ts';
 
 export interface Running
   extends Pick<InventoryWorkload, 'namespace' | 'kind' | 'name' | 'revision' | 'controllerKind' | 'customInjection'> {
@@ -31,8 +31,8 @@ export interface Running
   /** The different labels of its pods. An operator may give one pod `role: primary`. */
   readonly labelSets: Labels[];
   namedServices?: readonly string[];
-  /** A proxy image that its pods name. A webhook or an earlier template may have set it. */
-  pin?: Pin;
+  /** The `decidingImage` of the proxy images that its pods name. A webhook or an earlier template may have set it. */
+  pinnedImage?: string | undefined;
   renewing?: Map<string, number>;
   moving?: Map<string, number>;
   unfinishedMoves?: number;
@@ -140,7 +140,7 @@ export function countRunning(
 }
 
 function addProxy(workload: Running, { proxy, renewsAt, move, namedServices, pinnedImage }: PodProxy): void {
-  if (pinnedImage !== undefined) workload.pin = decidingPin(workload.pin, pinnedImage, proxy);
+  workload.pinnedImage = decidingImage(workload.pinnedImage, pinnedImage);
   increment(proxy, workload.counts);
   if (namedServices !== undefined) workload.namedServices = union(workload.namedServices, namedServices);
   if (renewsAt !== proxy) workload.renewing = increment(renewsAt, workload.renewing);
@@ -190,8 +190,8 @@ function countsOf(found: Running, templateServices?: readonly string[]): Partial
 }
 
 function hidden(found: Running): InventoryWorkload {
-  const { namespace, kind, name, revision, controllerKind, customInjection, pin, counts } = found;
+  const { namespace, kind, name, revision, controllerKind, customInjection, pinnedImage, counts } = found;
   const pods = [...counts.values()].reduce((sum, count) => sum + count, 0);
-  const optional = withoutUndefined({ revision, controllerKind, customInjection, pinnedImage: pin?.image });
+  const optional = withoutUndefined({ revision, controllerKind, customInjection, pinnedImage });
   return { namespace, kind, name, ...optional, pods, outsideMesh: false, ...countsOf(found) };
 }

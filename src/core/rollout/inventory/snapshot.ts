@@ -66,7 +66,11 @@ const clusterShape = {
         controllerKind: name
           .optional()
           .describe('The kind of the object that controls it, such as that of an operator.'),
-        pinnedImage: name.optional().describe('A proxy image that its running pods name, or else its pod template.'),
+        pinnedImage: name
+          .optional()
+          .describe(
+            'The proxy image that its pod template or its running pods name. If they differ, the one with the lowest patch of one minor version, or else `(several)`.',
+          ),
         forwardsHooks: z
           .literal(true)
           .optional()
