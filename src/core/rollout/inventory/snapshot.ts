@@ -68,9 +68,7 @@ const clusterShape = {
           .describe('The kind of the object that controls it, such as that of an operator.'),
         pinnedImage: name
           .optional()
-          .describe(
-            'The proxy image that its pod template or its running pods name. If they differ, the one with the lowest patch of one minor version, or else `(several)`.',
-          ),
+          .describe('The proxy image that its template or pods name. `(several)` if no revision fits them all.'),
         forwardsHooks: z
           .literal(true)
           .optional()
