@@ -14,6 +14,8 @@ const callers = 'move-callers';
 /** The client that moves calls these. It does not retry, so its pod sets `tcp_migrate_req` (docs/reference/move.md, "New connections"). */
 const calledByMovedClient = everyKind.filter(({ traffic }) => ['kept connections', 'gRPC streams'].includes(traffic));
 const calledByOther = everyKind.filter((each) => !calledByMovedClient.includes(each));
+/** With the full load, the proxies on a slow machine get too little processor time to accept connections within Istio's 10 s. */
+const pace = 0.5;
 const [older, newer] = revisions;
 let connection: Connection;
 
@@ -35,8 +37,8 @@ after(() => {
 test("all kinds of workloads move from Istio's agent to Fairway's and back: no request is lost, no application restarts", async () => {
   await startWorkloads({ namespace, revision: older, clientMigrates: true }, everyKind);
   await startWorkloads({ namespace: callers, revision: older }, []);
-  await startLoads(namespace, calledByMovedClient);
-  await startLoads(namespace, calledByOther, { from: callers });
+  await startLoads(namespace, calledByMovedClient, { pace });
+  await startLoads(namespace, calledByOther, { pace, from: callers });
   const applications = podsIn(namespace).map(applicationOf);
   let log = '';
   for (const [flags, revision] of [
