@@ -14,8 +14,8 @@ const callers = 'move-callers';
 /** The client that moves calls these. It does not retry, so its pod sets `tcp_migrate_req` (docs/reference/move.md, "New connections"). */
 const calledByMovedClient = everyKind.filter(({ traffic }) => ['kept connections', 'gRPC streams'].includes(traffic));
 const calledByOther = everyKind.filter((each) => !calledByMovedClient.includes(each));
-/** With the full load, the proxies on a slow machine get too little processor time to accept connections within Istio's 10 s. */
-const pace = 0.5;
+// With more load or more moves at once, bridges on a slow machine get too little processor time (docs/reference/move.md, "CPU time").
+const [pace, parallel] = [0.5, '3'];
 const [older, newer] = revisions;
 let connection: Connection;
 
@@ -45,7 +45,7 @@ test("all kinds of workloads move from Istio's agent to Fairway's and back: no r
     [['--to', newer], newer],
     [['--back'], older],
   ] as const) {
-    const { status, stdout, stderr } = await fairway('move', '-n', namespace, ...flags);
+    const { status, stdout, stderr } = await fairway('move', '-n', namespace, '--parallel', parallel, ...flags);
     assert.equal(status, 0, stdout + stderr);
     log += stdout;
     const pods = podsIn(namespace);
