@@ -50,7 +50,7 @@ interface Result {
   readonly stderr: string;
 }
 
-/** Runs a script in which `fairway` is the built program. An endless loop ends by the limit of CPU time, which a busy machine does not use up. */
+/** Runs a script in which `fairway` is the built program. The limit of CPU time stops an endless loop, but not a command that only waits for a busy machine. */
 function runShell(script: string, cwd: string): Promise<Result> {
   const command = `set -o pipefail; ulimit -t 20; fairway() { '${process.execPath}' '${join(built, 'fairway.js')}' "$@"; }\n${script}`;
   const { promise, resolve } = Promise.withResolvers<Result>();

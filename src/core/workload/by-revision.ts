@@ -17,7 +17,7 @@ export function selectorsByRevision(object: JsonObject): readonly PodSelector[] 
   return all.map((each) => (each.crossesNamespaces ? { ...each, namespaces } : each));
 }
 
-/** A subset of a DestinationRule selects the pods of its host. Only the name of a Service shows where they are. */
+/** Limits a DestinationRule's selector to the rule's namespace and that of its Service. A subset of any other host can select pods anywhere. */
 function withRuleNamespaces(object: JsonObject, found: PodSelector): PodSelector {
   if (object['kind'] !== 'DestinationRule') return found;
   const host = textAt(asObject(object['spec']), 'host') ?? '*';

@@ -15,7 +15,7 @@ export function nodeSubsetService(rule: JsonObject, pod: Pod, namespace: string)
   return isSelected ? serviceOf(textAt(spec, 'host') ?? '', namespace) : undefined;
 }
 
-/** Whether the labels of a subset or of a ServiceEntry may select the pod. They can also name its node. Reads only their keys, because a pod can have thousands of labels. */
+/** Whether the labels of a subset or of a ServiceEntry may select the pod. They can also name its node. The pod's labels are not copied, because it can have thousands. */
 export function maySelectEndpoint(matchLabels: Labels, { metadata, spec: { nodeName } }: Pod): boolean {
   const { labels = {} } = metadata;
   const { [hostnameKey]: node = nodeName, ...others } = matchLabels;
